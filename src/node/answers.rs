@@ -18,6 +18,7 @@ use crate::membership::lineage::{self, StartAsk};
 use crate::membership::quiet_spans::QuietSpansAsk;
 use crate::membership::{DamageAsk, FenceAsk, LevelAsk, RevisionAsk, level};
 use crate::monitor::{HealthAsk, LoadAsk, SamplesAsk, SlowEntriesAsk};
+use crate::owners::{NoticeAsk, OwnershipAsk, RevokeAsk};
 use crate::peers::Sign;
 use crate::peers::ask::{
     ASK_TIMEOUT, Answers, IdentityAnswer, Introduction, JoinAnswer, JoinAsk, Question, ShardAsk, decode, encode, reply,
@@ -219,6 +220,11 @@ impl Answers for Node {
                 }
                 NewestAsk::KIND => reply::<NewestAsk>(Ok(answer_several(member, decode(&body)?, deadline).await)),
                 NewestOfOneAsk::KIND => reply::<NewestOfOneAsk>(answer_one(member, decode(&body)?, deadline).await),
+                NoticeAsk::KIND => reply::<NoticeAsk>(NoticeAsk::answer(decode(&body)?, member, deadline).await),
+                OwnershipAsk::KIND => {
+                    reply::<OwnershipAsk>(OwnershipAsk::answer(decode(&body)?, member, deadline).await)
+                }
+                RevokeAsk::KIND => reply::<RevokeAsk>(RevokeAsk::answer(decode(&body)?, member, deadline).await),
                 QuietSpansAsk::KIND => reply::<QuietSpansAsk>(member.quiet_spans(&decode(&body)?).await),
                 FeedTimesAsk::KIND => reply::<FeedTimesAsk>(Ok(member.feed_ages(decode(&body)?))),
 

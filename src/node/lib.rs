@@ -14,6 +14,7 @@ pub mod canaries;
 pub mod checks;
 pub mod membership;
 pub mod monitor;
+pub mod owners;
 pub mod peers;
 pub mod replicas;
 pub mod router;

@@ -107,6 +107,7 @@ impl Node {
         });
 
         let views = Views::start(&member, &fitness, &routing, options.scrub);
+        spawn(crate::owners::run(member.clone(), views.shards.clone()));
         let canaries = Arc::new(Canaries::new(member.clone(), routing.clone(), fitness.clone()));
         let checks = Checks::new(member.clone(), fitness.clone(), handover.clone());
 

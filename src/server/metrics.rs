@@ -30,6 +30,7 @@ fn describe() {
     trivet_node::transactions::metrics::describe();
     trivet_node::canaries::metrics::describe();
     views::metrics::describe();
+    trivet_node::owners::metrics::describe();
     trivet_node::checks::metrics::describe();
     ops::metrics::describe();
     service::metrics::describe();

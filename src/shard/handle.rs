@@ -20,6 +20,7 @@ use trivet_wire::proto::internal::ConfirmQuestion;
 use crate::applying::redating::LastTimeJump;
 use crate::carrier::Guests;
 use crate::changes::awaited::Awaited;
+use crate::changes::marks::MarkCommand;
 use crate::changes::searches::Searches;
 use crate::changes::trimming::Pins;
 use crate::proposing::command::Command;
@@ -279,6 +280,7 @@ impl Shard {
         }
 
         self.count_and_date(&mut command.write, deadline).await?;
+        self.await_permits(&command.write, deadline).await?;
         if self.shared.state.load().pending.has_locks() {
             Box::pin(self.await_unlocked(&command.write, None, deadline)).await?;
         }
@@ -365,6 +367,16 @@ impl Shard {
         self.hold_recent_changes(state.rounds.cut.local);
         let command = Command { epoch: state.epoch, round: Some(command), ..Command::default() };
         self.enqueue(PendingKind::Command(command.to_log()), command.bytes(), deadline).await
+    }
+
+    /// Stores a delivery mark for the range with this epoch. The cluster must be at `Level::DELIVERY_MARKS`.
+    ///
+    /// Errors: as for [`Shard::write`].
+    #[doc(hidden)]
+    pub async fn mark_delivered(&self, epoch: Epoch, mark: MarkCommand, deadline: Instant) -> Result<()> {
+        self.check_writable()?;
+        let command = Command { epoch, delivered: Some(Box::new(mark)), ..Command::default() };
+        self.enqueue(PendingKind::Command(command.to_log()), command.bytes(), deadline).await.map(drop)
     }
 
     /// Queues an entry for the proposer, and waits for its outcome.

@@ -18,6 +18,7 @@
 //! - `transactions` applies batches over several shards, and keeps their locks.
 //! - `changes` returns the changes after a position to consumers, and trims the history.
 //! - `views` applies the commands of view maintenance.
+//! - `owners` refuses foreign writes without a permit, and keeps the notices that local views need.
 //! - `feeds` applies the claims and feeds of links, and keeps their positions.
 //! - `resizing` splits and merges shards by entries of their own logs, and measures their load.
 //! - `carrier` lets many shards share one log.
@@ -49,6 +50,7 @@ mod former_names;
 pub mod fuzz;
 mod handle;
 pub mod metrics;
+mod owners;
 mod proposing;
 mod reads;
 mod replicas;
@@ -62,11 +64,13 @@ mod views;
 
 pub use applying::fence::name_changes;
 pub use carrier::Departure;
+pub use changes::marks::{DeliveryMarks, MarkCommand};
 pub use changes::page::{ALL_STORED_VERSIONS, FollowRequest, ShardChanges};
 pub use feeds::{FeedCommand, Feeds};
 #[doc(hidden)]
 pub use former_names::*;
 pub use handle::{Served, Shard, SourceProof};
+pub use owners::state::{LocalViews, NOTICES_MAX, Notice, OwnerCommand, Ownership};
 pub use proposing::command::{Command, WriteSettings};
 pub use proposing::proposal::{Abandon, Absorb, ChildReplica, Exchange, Leaver, Seal, Split};
 pub use reads::{PageRequest, ShardPage, ShardSnapshots};

@@ -14,6 +14,7 @@ use trivet_storage::budget::{self, Budgeted};
 
 use crate::changes::replaced::ReplacedVersions;
 use crate::changes::tail::Tail;
+use crate::owners::refusals::MissingPermits;
 use crate::state::State;
 
 /// A log position at which a checksum of the content is to be computed, with the state at that position.
@@ -59,6 +60,8 @@ pub struct SharedState {
     pub before_fence: Mutex<SeenRequests>,
     /// The clients whose clocks are ahead.
     pub clients_ahead: Mutex<ClientsAhead>,
+    /// The permits that foreign writes have lacked.
+    pub missing_permits: MissingPermits,
     /// Whether the replica was stopped, or the guest has left its carrier. Set before the data may change or disappear.
     ended: AtomicBool,
     /// Whether the replica is known to differ from the majority.
@@ -77,6 +80,7 @@ impl SharedState {
             replaced: ReplacedVersions::default(),
             before_fence: Mutex::default(),
             clients_ahead: Mutex::default(),
+            missing_permits: MissingPermits::default(),
             ended: AtomicBool::new(false),
             damaged: AtomicBool::new(false),
         }

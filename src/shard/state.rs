@@ -1,14 +1,18 @@
 //! The applied state of a replica: everything that it knows about its shard besides the data. Each storage batch with
 //! the effects of log entries also contains the new applied state.
 
+use std::sync::Arc;
+
 use bytes::Bytes;
 use prost::Message;
-use trivet_base::keyspace::{Watermarks, side};
+use trivet_base::keyspace::{KeyRange, SlotRange, Watermarks, side};
 use trivet_base::types::{Epoch, Error, Reason, Result, ShardId, TableId, Timestamp};
 use trivet_storage::{self as storage, Family, Lookup, Reader, Tier};
 use trivet_wire::proto::internal as log;
 
+use crate::changes::marks::DeliveryMarks;
 use crate::feeds::Feeds;
+use crate::owners::state::Ownership;
 use crate::transactions::{KeySpan, Pending};
 use crate::views::RoundState;
 
@@ -82,6 +86,12 @@ pub struct State {
     pub keeps_expired_after: Option<Timestamp>,
     /// For a shard of a view: how far it has applied the changes of its sources.
     pub watermarks: Watermarks,
+    /// For a source of views: how far all ranges of each view have applied its changes.
+    #[doc(hidden)]
+    pub delivery_marks: Arc<DeliveryMarks>,
+    /// For a table with an owner: permits, notices and local views.
+    #[doc(hidden)]
+    pub ownership: Arc<Ownership>,
     /// For a shard of a view with cuts: its cut, and the round in progress.
     pub rounds: RoundState,
     /// For a table that a link feeds: the claim and the positions of the link.
@@ -235,6 +245,8 @@ impl State {
             written: Written::default(),
             trimmed: Trimmed::default(),
             watermarks: Watermarks::default(),
+            delivery_marks: Arc::default(),
+            ownership: Arc::default(),
             rounds: RoundState::default(),
             feeds: Feeds::default(),
             fence: Timestamp::ZERO,
@@ -242,6 +254,18 @@ impl State {
             joint_at: 0,
             mark: None,
         }
+    }
+
+    /// The encoded keys of the shard.
+    #[doc(hidden)]
+    pub fn range(&self) -> KeyRange {
+        KeyRange::new(self.start.clone(), self.end.clone())
+    }
+
+    /// The slots of a shard of a hash table.
+    #[doc(hidden)]
+    pub fn slots(&self) -> SlotRange {
+        SlotRange::of_keys(&self.start, &self.end)
     }
 
     /// Whether the shard owns `encoded` and may serve it.
@@ -303,7 +327,7 @@ impl State {
     }
 
     /// Adds the history of the right shard, which this shard absorbs: trimmed changes, times of writing, watermarks,
-    /// feeds, the fence and transactions.
+    /// delivery marks, notices, feeds, the fence and transactions.
     pub fn take_past(&mut self, mut right: State) {
         if self.keeps_expired_after.or(right.keeps_expired_after).is_some() {
             // Each half may have lost the values that expired before its own limit.
@@ -324,6 +348,9 @@ impl State {
 
         self.written = self.written.and(&right.written);
         self.watermarks.append(right.watermarks);
+        Arc::make_mut(&mut self.delivery_marks).append(&right.delivery_marks);
+        let slots = SlotRange::of_keys(&self.start, &right.end);
+        self.ownership = Arc::new(self.ownership.merged(&right.ownership, slots));
         self.rounds.append(right.rounds);
         self.feeds.append(right.feeds, [&self.start, &right.start, &right.end]);
         self.fence = self.fence.max(right.fence);
@@ -333,6 +360,12 @@ impl State {
     /// Removes and returns the trimmed changes and watermarks of the right part of the range, for the child of a split.
     pub fn split_past(&mut self, at: &Bytes) -> (Trimmed, Watermarks) {
         (self.trimmed.split_off(at), self.watermarks.split_off(at))
+    }
+
+    /// Narrows the delivery marks and the notices to this half of a split. `other` are the slots of the other half.
+    pub(crate) fn narrow_beside(&mut self, other: SlotRange) {
+        self.delivery_marks = Arc::new(self.delivery_marks.within(&self.range()));
+        self.ownership = Arc::new(self.ownership.half(self.slots(), other));
     }
 
     /// Encodes the state for storage.
@@ -359,6 +392,8 @@ impl State {
                 .map(|(start, upto)| log::Trimmed { start: start.clone(), upto: upto.0 })
                 .collect(),
             watermarks: self.watermarks.encode(),
+            delivery_marks: self.delivery_marks.to_log(),
+            ownership: self.ownership.to_log(),
             rounds: self.rounds.to_log(),
             feeds: self.feeds.to_log(),
             fence: self.fence.0,
@@ -397,6 +432,8 @@ impl State {
             },
             watermarks: Watermarks::decode(record.watermarks)
                 .ok_or_else(|| Error::new(Reason::Corruption, "the watermarks of a view's shard cannot be decoded"))?,
+            delivery_marks: Arc::new(DeliveryMarks::from_log(record.delivery_marks)),
+            ownership: Arc::new(record.ownership.map(Ownership::from_log).unwrap_or_default()),
             feeds: record.feeds.map(Feeds::from_log).unwrap_or_default(),
             fence: Timestamp(record.fence),
             rounds: RoundState::from_log(record.rounds)?,

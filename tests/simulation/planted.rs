@@ -57,7 +57,7 @@ macro_rules! found {
         })*
 
         // Does not compile if a fault has no test. Only jepsen finds `SilentTrim`, because it needs a real disk.
-        const _: fn(Bug) = |($(Bug::$first_bug)|* | $(Bug::$bug)|* | Bug::SilentTrim)| ();
+        const _: fn(Bug) = |($(Bug::$first_bug)|* | $(Bug::$bug)|* | Bug::SilentTrim | Bug::ForeignWriteWithoutNotice | Bug::NoticeOnlyForNewOwner | Bug::LockedNoticeSkipped | Bug::NoticeRemovedEarly | Bug::PermitOutlivesNotice | Bug::LocalBeforeFullProof | Bug::ViewBeforeNotices | Bug::MarkBeforeDelivery | Bug::MarkSurvivesReset)| ();
     };
 }
 

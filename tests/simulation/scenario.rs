@@ -196,6 +196,15 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
         Bug::ForgottenAttempt => Plan { hasty: true, ..plan }.resets_per_100k(2_000),
         // A scan must be forwarded to an empty shard.
         Bug::EmptyPageEndsScan => Plan { tags: 1, shards: 3, ..plan },
+        Bug::ForeignWriteWithoutNotice
+        | Bug::NoticeOnlyForNewOwner
+        | Bug::LockedNoticeSkipped
+        | Bug::NoticeRemovedEarly
+        | Bug::PermitOutlivesNotice
+        | Bug::LocalBeforeFullProof
+        | Bug::ViewBeforeNotices
+        | Bug::MarkBeforeDelivery
+        | Bug::MarkSurvivesReset => plan,
         // A call must be under way while its shard is split.
         Bug::WrongEpochAccepted | Bug::ScanSkipsAtSplit => plan.latency_ms(1, 15).faults(&[Split, Split, Merge]),
         // A write must be acknowledged while a follower waits for a proof of its age.

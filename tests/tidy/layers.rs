@@ -34,6 +34,7 @@ pub const CRATES: &[Crate] = &[
             "transactions",
             "router",
             "canaries checks views",
+            "owners",
             "node",
         ],
     },

@@ -181,6 +181,24 @@ pub enum Bug {
     FetchedTableNotInProof,
     /// A page without rows has no cursor, so it ends its scan.
     EmptyPageEndsScan,
+    /// A shard accepts a write to a foreign row that has no permit.
+    ForeignWriteWithoutNotice,
+    /// A write needs no notice for the owner of the value that it replaces.
+    NoticeOnlyForNewOwner,
+    /// A notice is removed while a transaction that it covers still holds its locks.
+    LockedNoticeSkipped,
+    /// A notice is removed before the local views have applied the writes that it covers.
+    NoticeRemovedEarly,
+    /// A notice is removed while the source shard still has its permit.
+    PermitOutlivesNotice,
+    /// A view becomes local before it has applied the writes that have left no notice.
+    LocalBeforeFullProof,
+    /// A local read does not confirm the replica of its view after notices were removed.
+    ViewBeforeNotices,
+    /// A delivery mark ignores the ranges of the view that have not applied their updates.
+    MarkBeforeDelivery,
+    /// A delivery mark also counts for a range of the view that was reset.
+    MarkSurvivesReset,
 }
 
 impl Bug {
@@ -271,6 +289,15 @@ impl Bug {
         Bug::FetchReadsNewest,
         Bug::FetchedTableNotInProof,
         Bug::EmptyPageEndsScan,
+        Bug::ForeignWriteWithoutNotice,
+        Bug::NoticeOnlyForNewOwner,
+        Bug::LockedNoticeSkipped,
+        Bug::NoticeRemovedEarly,
+        Bug::PermitOutlivesNotice,
+        Bug::LocalBeforeFullProof,
+        Bug::ViewBeforeNotices,
+        Bug::MarkBeforeDelivery,
+        Bug::MarkSurvivesReset,
     ];
 
     /// All planted faults.
@@ -362,6 +389,15 @@ impl Bug {
             Bug::NoRoundAfterRepair => "no-round-after-repair",
             Bug::FetchReadsNewest => "fetch-reads-newest",
             Bug::FetchedTableNotInProof => "fetched-table-not-in-proof",
+            Bug::ForeignWriteWithoutNotice => "foreign-write-without-notice",
+            Bug::NoticeOnlyForNewOwner => "notice-only-for-new-owner",
+            Bug::LockedNoticeSkipped => "locked-notice-skipped",
+            Bug::NoticeRemovedEarly => "notice-removed-early",
+            Bug::PermitOutlivesNotice => "permit-outlives-notice",
+            Bug::LocalBeforeFullProof => "local-before-full-proof",
+            Bug::ViewBeforeNotices => "view-before-notices",
+            Bug::MarkBeforeDelivery => "mark-before-delivery",
+            Bug::MarkSurvivesReset => "mark-survives-reset",
         }
     }
 }

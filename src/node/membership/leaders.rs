@@ -15,6 +15,8 @@ use crate::peers::ask::{self, ASK_TIMEOUT, Question};
 
 /// Wait between two attempts to reach the leader of shard 0.
 const RETRY_WAIT: Duration = Duration::from_millis(50);
+/// Timeout of a request to a shard whose majority seems to be down.
+const DOWN_SHARD_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Requests the newest revision of the catalog, confirmed by the leader of shard 0.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
@@ -124,6 +126,27 @@ impl Member {
         }
 
         Err(self.explain_outage(last, shard, &Vec::from_iter(asked)))
+    }
+
+    /// Awaits a request to a shard, but not for long while this node hears from no majority of its voters. So work for
+    /// many shards does not wait for the timeouts of one. The request is still sent, because the leader may answer.
+    pub(crate) async fn unless_down<T>(
+        &self,
+        shard: &ShardDescriptor,
+        request: impl Future<Output = Result<T>>,
+    ) -> Result<T> {
+        let mut request = std::pin::pin!(request);
+        // The loop ends with the request, which has its own timeouts.
+        loop {
+            if let Some(answer) = timeout_at(self.clock().now() + DOWN_SHARD_TIMEOUT, request.as_mut()).await {
+                return answer;
+            }
+
+            let alive = shard.voter_nodes().filter(|&node| node == self.id() || self.is_alive(node)).count();
+            if 2 * alive <= shard.voter_nodes().count() {
+                return Err(self.no_leader(shard));
+            }
+        }
     }
 
     /// Sends a request to the leader of shard 0. If the leader changes, retries with the new one until a timeout.

@@ -5,7 +5,8 @@
 //! version, have no effect on the range". A replica anywhere in a span therefore has the rows of its end.
 //!
 //! A span describes only committed changes, so a leader change cannot invalidate it. Readers use it without a quorum
-//! check, and it never expires. If a node loses its spans, readers wait until a worker advances the watermarks.
+//! check, and it never expires. If a node loses its spans, the next worker derives them again from the delivery
+//! mark of its source (`views::marks`), or advances the watermarks.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -15,6 +16,7 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
+use trivet_base::keyspace::KeyRange;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::timeout_at;
 use trivet_base::types::{Result, ShardId, TableId, Timestamp};
@@ -28,8 +30,7 @@ pub(crate) const PROJECTION_WAIT: Duration = Duration::from_millis(500);
 /// A range of a view that has needed no update since its watermark.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct QuietRange {
-    #[serde(with = "key_range")]
-    pub view: (Bytes, Bytes),
+    pub view: KeyRange,
     /// The stored position of the range.
     pub since: Timestamp,
 }
@@ -37,25 +38,24 @@ pub(crate) struct QuietRange {
 /// The quiet spans of one view in one range of a source. All end at the same version.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct QuietSpans {
-    #[serde(with = "key_range")]
-    pub source: (Bytes, Bytes),
+    pub source: KeyRange,
     /// The worker has computed the effects of all changes up to this version.
     pub upto: Timestamp,
-    /// In ascending order. All other ranges of the view get an update.
+    /// In ascending order. All other ranges of the view get an update, or a span later on.
     pub ranges: Vec<QuietRange>,
 }
 
 impl QuietSpans {
     /// Whether all of `[start, end)` of the view has a span that begins at or before this position.
     pub fn continue_from(&self, start: &Bytes, end: &Bytes, position: Timestamp) -> bool {
-        let first = self.ranges.partition_point(|range| range.view.1 <= *start);
+        let first = self.ranges.partition_point(|range| range.view.end <= *start);
         let mut covered = start;
         for range in &self.ranges[first..] {
             let is_inside = range.since <= position || planted::is(Bug::QuietSpanFromAnywhere);
-            if covered >= end || range.view.0 > *covered || !is_inside {
+            if covered >= end || range.view.start > *covered || !is_inside {
                 break;
             }
-            covered = &range.view.1;
+            covered = &range.view.end;
         }
         covered >= end
     }
@@ -70,10 +70,13 @@ pub(crate) struct WorkerBoard {
 }
 
 impl WorkerBoard {
-    /// Publishes spans, and returns true. Returns false if the published ones reach as far: their readers do not ask
-    /// again, and wait for an update of all other ranges.
+    /// Publishes spans, and returns true. Returns false if the published ones reach as far: readers on nodes of
+    /// 0.5.0 do not ask again, and wait for an update of all other ranges.
     pub fn publish(&self, spans: QuietSpans) -> bool {
-        assert!(spans.ranges.is_sorted_by_key(|range| &range.view.0), "the quiet ranges of a view are not in order");
+        assert!(
+            spans.ranges.is_sorted_by_key(|range| &range.view.start),
+            "the quiet ranges of a view are not in order"
+        );
         self.published.send_if_modified(|published| {
             let is_newer = spans.upto > published.upto;
             if is_newer {
@@ -81,6 +84,30 @@ impl WorkerBoard {
             }
             is_newer
         })
+    }
+
+    /// Like [`WorkerBoard::publish`], but spans with the same end are added to the published ones.
+    pub fn extend(&self, mut spans: QuietSpans) {
+        self.published.send_if_modified(|published| {
+            if spans.upto < published.upto {
+                return false;
+            }
+
+            if spans.upto == published.upto && spans.source == published.source {
+                let is_known = |new: &QuietRange| published.continue_from(&new.view.start, &new.view.end, new.since);
+                if spans.ranges.iter().all(is_known) {
+                    return false;
+                }
+
+                let stays =
+                    |old: &&QuietRange| spans.ranges.iter().all(|new| new.view.intersection(&old.view).is_none());
+                let staying = Vec::from_iter(published.ranges.iter().filter(stays).cloned());
+                spans.ranges.extend(staying);
+            }
+            spans.ranges.sort_by(|one, other| one.view.cmp(&other.view));
+            *published = Arc::new(spans);
+            true
+        });
     }
 
     /// The newest spans.
@@ -183,21 +210,6 @@ impl Member {
     }
 }
 
-/// Serializes a range of encoded keys.
-mod key_range {
-    use bytes::Bytes;
-    use serde::{Deserialize, Deserializer, Serialize, Serializer};
-
-    pub fn serialize<S: Serializer>((start, end): &(Bytes, Bytes), serializer: S) -> Result<S::Ok, S::Error> {
-        (&start[..], &end[..]).serialize(serializer)
-    }
-
-    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<(Bytes, Bytes), D::Error> {
-        let (start, end) = <(Vec<u8>, Vec<u8>)>::deserialize(deserializer)?;
-        Ok((start.into(), end.into()))
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use futures::FutureExt;
@@ -213,7 +225,8 @@ mod tests {
         // Four ranges of two keys. Each has no span, or one since version 1 or 2.
         for layout in 0..3u64.pow(4) {
             let since_of = |range: u8| Timestamp(layout / 3u64.pow(range.into()) % 3);
-            let ranges = (0..4).map(|at| QuietRange { view: (key(2 * at), key(2 * at + 2)), since: since_of(at) });
+            let ranges =
+                (0..4).map(|at| QuietRange { view: KeyRange::new(key(2 * at), key(2 * at + 2)), since: since_of(at) });
             let ranges = ranges.filter(|range| range.since != Timestamp::ZERO).collect();
             let spans = QuietSpans { ranges, ..QuietSpans::default() };
 
@@ -228,6 +241,18 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[test]
+    fn spans_with_the_same_end_add_up() {
+        let board = WorkerBoard::default();
+        for (upto, start, end) in [(5, 4, 6), (5, 0, 2), (4, 6, 8), (5, 1, 4)] {
+            let ranges = vec![QuietRange { view: KeyRange::new(key(start), key(end)), since: Timestamp(1) }];
+            board.extend(QuietSpans { upto: Timestamp(upto), ranges, ..QuietSpans::default() });
+        }
+
+        let is_quiet = |(start, end)| board.published().continue_from(&key(start), &key(end), Timestamp(1));
+        assert_eq!([(1, 6), (6, 8)].map(is_quiet), [true, false]);
     }
 
     #[test]

@@ -28,7 +28,7 @@ use futures::future::Either::{Left, Right};
 use futures::future::{FutureExt, TryFutureExt, join_all};
 use parking_lot::Mutex;
 use trivet_base::catalog::TableEntry;
-use trivet_base::keyspace::of_view;
+use trivet_base::keyspace::{SlotRange, of_view};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, Wait, waiting};
 use trivet_base::types::{
@@ -331,7 +331,9 @@ impl Router {
                     let shard = &shard;
                     let descriptor = &descriptor;
                     Box::pin(async move {
-                        let reach = self.freshness.reach_view(entry, view, shard, level, context.deadline);
+                        let slot = SlotRange::slot_of(&keys[0]);
+                        let slot = keys.iter().all(|key| SlotRange::slot_of(key) == slot).then_some(slot);
+                        let reach = self.freshness.reach_rows(entry, view, shard, slot, level, context.deadline);
                         let reached = waiting(Wait::View, pin!(reach)).await?;
                         let served = if view.has_cuts() {
                             Box::pin(self.read_view_cut((entry, shard), keys, reached.level, context.deadline, hold))

@@ -9,6 +9,8 @@
 //! A range of the view gets no update for changes that leave it as it is. A reader that finds its replica behind
 //! therefore asks the view's workers which versions the replica really lacks (`view_spans`).
 //!
+//! A read of one owner's rows in a local view needs proofs over only a few shards, usually one (`local_views`).
+//!
 //! Reads share requests. While a request is in flight, newly arriving reads wait for the next one, and then all use its
 //! result.
 //!
@@ -19,25 +21,27 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use bytes::Bytes;
 use futures::FutureExt;
+use futures::future::try_join_all;
 use parking_lot::Mutex;
-use trivet_base::catalog::{Directory, TableEntry};
-use trivet_base::keyspace::Watermark;
+use trivet_base::catalog::TableEntry;
+use trivet_base::keyspace::{KeyRange, SlotRange, Watermark};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, sleep, spawn, timeout_at};
-use trivet_base::types::{Error, ReadLevel, Reason, Result, TableId, Timestamp, ViewDescriptor};
-use trivet_projection::stops_at_bad_documents;
+use trivet_base::types::{Error, ReadLevel, Reason, Result, Slot, TableId, Timestamp, ViewDescriptor};
 use trivet_shard::Shard;
 
 use super::anchor::{WantedCut, wake_driver};
+use super::local_views::OwnerRead;
+use super::metrics::ProofCounters;
 use super::source_age::is_fed;
-use super::source_versions::SourceVersions;
-use super::view_proofs::{KeptProofs, Proof, ProofPurpose, has_reached, sections};
-use super::view_recovery::{RepairTime, predates_recovery};
-use super::view_spans::{SpanCollector, has_quiet_spans};
+use super::source_versions::{SourceVersions, keys_in};
+use super::view_lags::{SourceLag, behind, lags_by_source, paused};
+use super::view_proofs::{Proof, ProofPurpose, has_reached, sections};
+use super::view_recovery::predates_recovery;
+use super::view_spans::{SpanCollector, UPDATE_WAIT, has_quiet_spans};
+use super::view_state::{KnownView, ViewProofs};
 use crate::membership::Member;
-use crate::membership::feed_times::ReadSeries;
 use crate::peers::ask::ASK_TIMEOUT;
 
 /// Maximum age of the newest proof while a view is read at level `any`. Such a read reports the age that a proof shows.
@@ -53,36 +57,43 @@ const FOLLOWER_WAIT: Duration = Duration::from_millis(300);
 const RETRY_WAIT: Duration = Duration::from_millis(50);
 /// A read is answered, or refused with the reason, this long before the caller's deadline.
 const HEADROOM: Duration = Duration::from_millis(50);
-/// Maximum number of source ranges named in an error.
-const NAMED_MAX: usize = 5;
-
-/// The proofs and requests that all reads of one view share on this node.
-#[derive(Default)]
-struct ViewProofs {
-    proofs: KeptProofs,
-    spans: SpanCollector,
-    /// Locked while a request to the sources is in flight.
-    asking: tokio::sync::Mutex<()>,
-    /// When the last proof was requested in the background. The proofs of readers do not count, because they may lack
-    /// the spans of other ranges.
-    measured: Mutex<Option<Instant>>,
-    reads: Mutex<ReadSeries>,
-    repaired: RepairTime,
-}
+/// After the answer of a home has called for a proof over all sources, reads skip the home for this long.
+const HOME_SKIPPED: Duration = Duration::from_millis(250);
 
 /// The proofs of all views that this node has read.
 pub struct Freshness {
     member: Arc<Member>,
-    views: Mutex<HashMap<TableId, Arc<ViewProofs>>>,
+    views: Mutex<HashMap<TableId, Arc<KnownView>>>,
+    counters: ProofCounters,
 }
 
-/// A source that a view lags behind.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SourceLag {
-    /// The id of the source table.
-    pub table: TableId,
-    /// Whether the view is still copying the initial state of the source.
-    pub building: bool,
+/// One read of a replica of a view.
+struct ViewRead<'a> {
+    entry: &'a TableEntry,
+    shard: &'a Shard,
+    /// The proofs over all sources.
+    whole: &'a Arc<ViewProofs>,
+    owner: Option<OwnerRead<'a>>,
+}
+
+impl ViewRead<'_> {
+    /// The latest time for which the kept proofs show that the replica has every earlier write that the read concerns.
+    fn proven_time(&self) -> Option<Instant> {
+        let locally = self.owner.as_ref().and_then(|owner| owner.proven_time(self.shard));
+        self.whole.kept.newest_within(self.shard).max(locally)
+    }
+}
+
+/// The proof that a read waits for.
+#[derive(Clone, Copy)]
+struct NeededProof {
+    /// A proof that another read has requested since this time is new enough.
+    since: Instant,
+    /// The replica needs the versions of the proof only up to this one.
+    upto: Timestamp,
+    /// Whether the replica led its shard when the read began.
+    leads: bool,
+    deadline: Instant,
 }
 
 /// How a replica can answer a read of a view.
@@ -99,7 +110,7 @@ pub struct ReachedLevel {
 impl Freshness {
     /// Creates a `Freshness` without proofs.
     pub fn new(member: Arc<Member>) -> Freshness {
-        Freshness { member, views: Mutex::default() }
+        Freshness { member, views: Mutex::default(), counters: ProofCounters::look_up() }
     }
 
     /// Waits until a replica of a view can answer a read at this level.
@@ -111,6 +122,19 @@ impl Freshness {
         entry: &TableEntry,
         view: &ViewDescriptor,
         shard: &Shard,
+        level: ReadLevel,
+        deadline: Instant,
+    ) -> Result<ReachedLevel> {
+        self.reach_rows(entry, view, shard, None, level, deadline).await
+    }
+
+    /// Like [`Freshness::reach_view`]. If the read names the `slot` of all its rows, only these need to be fresh.
+    pub(super) async fn reach_rows(
+        self: &Arc<Self>,
+        entry: &TableEntry,
+        view: &ViewDescriptor,
+        shard: &Shard,
+        slot: Option<Slot>,
         level: ReadLevel,
         deadline: Instant,
     ) -> Result<ReachedLevel> {
@@ -128,7 +152,7 @@ impl Freshness {
             return Ok(ReachedLevel { level, proven: None, source_time: None });
         }
 
-        let known = self.proofs_of(entry.descriptor.id);
+        let known = self.known_view(entry.descriptor.id);
         if known.repaired.may_be_ahead_of(&self.member, entry, shard) {
             if level == ReadLevel::Any {
                 return Ok(ReachedLevel { level, proven: None, source_time: None });
@@ -141,8 +165,9 @@ impl Freshness {
             Box::pin(self.renew_source_age(entry, &known, shard, deadline)).await;
         }
 
-        let proven = self.reach_level(entry, &known, shard, level, deadline).await?;
-        let source_time = proven.filter(|_| is_fed).and_then(|proven| known.proofs.source_time(proven));
+        let owner = slot.and_then(|slot| OwnerRead::new(&self.member.directory(), entry, &known, slot));
+        let proven = self.reach_level(&ViewRead { entry, shard, whole: &known.whole, owner }, level, deadline).await?;
+        let source_time = proven.filter(|_| is_fed).and_then(|proven| known.whole.kept.source_time(proven));
         Ok(ReachedLevel { level: ReadLevel::Any, proven, source_time })
     }
 
@@ -150,33 +175,30 @@ impl Freshness {
     async fn renew_source_age(
         self: &Arc<Self>,
         entry: &TableEntry,
-        known: &Arc<ViewProofs>,
+        known: &KnownView,
         shard: &Shard,
         deadline: Instant,
     ) {
         let now = self.member.clock().now();
         let Some(until) = known.reads.lock().wait_until(now, deadline) else {
-            return self.prove_in_background(entry, known, ANY_AGE_PROVEN);
+            return self.prove_in_background(entry, &known.whole, ANY_AGE_PROVEN);
         };
 
         let since = now.checked_sub(ANY_AGE_PROVEN).unwrap_or(now);
-        if known.proofs.newest_within(shard).is_some_and(|requested_at| requested_at >= since) {
+        if known.whole.kept.newest_within(shard).is_some_and(|requested_at| requested_at >= since) {
             return;
         }
 
-        if let Some(Ok(proof)) =
-            timeout_at(until, self.sources_since(entry, known, since, ProofPurpose::WaitingReader)).await
-        {
-            timeout_at(until, self.reach_proof(entry, known, &proof, shard, Timestamp::MAX)).await;
+        let requested = self.sources_since(entry, &known.whole, since, ProofPurpose::WaitingReader);
+        if let Some(Ok(proof)) = timeout_at(until, requested).await {
+            timeout_at(until, self.reach_proof(entry, &known.whole.spans, &proof, shard, Timestamp::MAX)).await;
         }
     }
 
     /// Waits until the replica is as fresh as the level requires, and returns [`ReachedLevel::proven`].
     async fn reach_level(
         self: &Arc<Self>,
-        entry: &TableEntry,
-        known: &Arc<ViewProofs>,
-        shard: &Shard,
+        read: &ViewRead<'_>,
         level: ReadLevel,
         deadline: Instant,
     ) -> Result<Option<Instant>> {
@@ -184,80 +206,110 @@ impl Freshness {
         let deadline = deadline.checked_sub(HEADROOM).map_or(now, |latest| latest.max(now));
         // A follower may be cut off from its leader, so do not wait long for it. The leader has the newest rows of the
         // view.
-        let leads = shard.is_leader();
+        let leads = read.shard.is_leader();
         let deadline = if leads { deadline } else { deadline.min(now + FOLLOWER_WAIT) };
 
         // Most reads end here, because an existing proof suffices.
-        let age_max = match level {
+        let mut need = NeededProof { since: now, upto: Timestamp::MAX, leads, deadline };
+        match level {
             ReadLevel::AsOf(_) => return Ok(None),
             ReadLevel::Any => {
-                self.prove_in_background(entry, known, ANY_AGE_PROVEN);
-                return Ok(known.proofs.newest_within(shard));
+                self.prove_for_later_reads(read, ANY_AGE_PROVEN);
+                return Ok(read.proven_time());
             }
             ReadLevel::MaxAge(age) => {
                 // Request the next proof when half of the allowed age has passed, so that later reads need not wait.
-                self.prove_in_background(entry, known, age / 2);
-                let proven = known.proofs.newest_within(shard);
+                self.prove_for_later_reads(read, age / 2);
+                let proven = read.proven_time();
                 if proven.is_some_and(|requested_at| now.saturating_duration_since(requested_at) <= age) {
                     return Ok(proven);
                 }
-                age
+                need.since = now.checked_sub(age).unwrap_or(now);
             }
-            ReadLevel::AtLeast(token)
-                if (self.ranges_of_sources(entry))
-                    .is_some_and(|ranges| has_applied(shard, &ranges, token.timestamp)) =>
-            {
-                return Ok(known.proofs.newest_within(shard));
+            ReadLevel::AtLeast(token) => {
+                let sources = self.ranges_of_sources(read.entry);
+                if sources.is_some_and(|sources| has_applied(read.shard, &sources, token.timestamp)) {
+                    return Ok(read.proven_time());
+                }
+                need.upto = token.timestamp;
             }
-            ReadLevel::AtLeast(_) | ReadLevel::Linearizable => Duration::ZERO,
-        };
-
-        // A proof that another read has requested since this time is new enough.
-        let since = now.checked_sub(age_max).unwrap_or(now);
-        let behind = |proof: Option<&Proof>| {
-            if shard.has_ended() {
-                let text = format!("this replica of {} has ended: repeat the request", entry.descriptor.name);
-                return Error::new(Reason::ShardNotHere, text);
-            }
-            if leads {
-                return self.behind(entry, shard, proof);
-            }
-            let text =
-                format!("this replica of {} did not catch up in time: read from its leader", entry.descriptor.name);
-            Error::new(Reason::TooStale, text).with_leader(shard.leader().map(|(_, node)| node))
-        };
-
-        let Some(proof) =
-            timeout_at(deadline, self.sources_since(entry, known, since, ProofPurpose::WaitingReader)).await
-        else {
-            return Err(behind(None));
-        };
-        let proof = proof?;
-
-        let upto = match level {
-            ReadLevel::AtLeast(token) => token.timestamp,
-            _ => Timestamp::MAX,
-        };
-        if timeout_at(deadline, self.reach_proof(entry, known, &proof, shard, upto)).await != Some(true) {
-            return Err(behind(Some(&proof)));
+            ReadLevel::Linearizable => {}
         }
+
+        let requested_at = match self.reach_locally(read, need).await? {
+            Some(requested_at) => requested_at,
+            None => self.reach_sources(read, read.whole, need).await?.requested_at,
+        };
 
         // If the replica has applied only some of the versions of this proof, this proof does not show the age of the
         // replica, but an older one may.
-        Ok((upto == Timestamp::MAX).then_some(proof.requested_at).or_else(|| known.proofs.newest_within(shard)))
+        Ok((need.upto == Timestamp::MAX).then_some(requested_at).or_else(|| read.proven_time()))
+    }
+
+    /// Proves a read by its owner's home and the sources that the notices name. Returns when the oldest of these proofs
+    /// was requested, or `None` if the read needs a proof over all sources.
+    async fn reach_locally(&self, read: &ViewRead<'_>, need: NeededProof) -> Result<Option<Instant>> {
+        let Some(owner) = &read.owner else { return Ok(None) };
+        let is_recent = |proof: &Arc<Proof>| proof.requested_at + HOME_SKIPPED > self.member.clock().now();
+        if owner.home.kept.newest().filter(is_recent).is_some_and(|proof| owner.noticed_sources(&proof).is_none()) {
+            return Ok(None);
+        }
+
+        let home = self.reach_sources(read, &owner.home, need).await?;
+        let Some(noticed) = owner.noticed_sources(&home) else { return Ok(None) };
+
+        if !owner.has_settled_writes(&home, read.shard) {
+            let caught_up = Box::pin(read.shard.catch_up(need.deadline, false)).await;
+            caught_up.map_err(|error| if need.leads { error } else { self.too_late(read, need, None) })?;
+        }
+        let waits: Vec<_> = noticed.iter().map(|source| self.reach_sources(read, source, need)).collect();
+        let others = try_join_all(waits).await?;
+        if !owner.is_filled(read.shard) {
+            return Ok(None);
+        }
+
+        self.counters.local_reads.increment(1);
+        Ok(others.iter().chain([&home]).map(|proof| proof.requested_at).min())
+    }
+
+    /// Gets a proof over one part of the sources, and waits until the replica has reached it.
+    async fn reach_sources(&self, read: &ViewRead<'_>, proofs: &ViewProofs, need: NeededProof) -> Result<Arc<Proof>> {
+        let requested = self.sources_since(read.entry, proofs, need.since, ProofPurpose::WaitingReader);
+        let proof = timeout_at(need.deadline, requested).await.ok_or_else(|| self.too_late(read, need, None))??;
+
+        let reached = self.reach_proof(read.entry, &proofs.spans, &proof, read.shard, need.upto);
+        if timeout_at(need.deadline, reached).await != Some(true) {
+            return Err(self.too_late(read, need, Some(&proof)));
+        }
+        Ok(proof)
+    }
+
+    /// The error of a read whose replica has not become fresh enough.
+    fn too_late(&self, read: &ViewRead<'_>, need: NeededProof, proof: Option<&Proof>) -> Error {
+        let name = &read.entry.descriptor.name;
+        if read.shard.has_ended() {
+            return Error::new(Reason::ShardNotHere, format!("this replica of {name} has ended: repeat the request"));
+        }
+        if need.leads {
+            return behind(&self.member.directory(), read.entry, read.shard, proof);
+        }
+
+        let text = format!("this replica of {name} did not catch up in time: read from its leader");
+        Error::new(Reason::TooStale, text).with_leader(read.shard.leader().map(|(_, node)| node))
     }
 
     /// Waits until the replica has [reached](Proof::is_reached_by) the proof. False if the replica ends before.
     async fn reach_proof(
         &self,
         entry: &TableEntry,
-        known: &ViewProofs,
+        spans: &SpanCollector,
         proof: &Proof,
         shard: &Shard,
         upto: Timestamp,
     ) -> bool {
         let mut applied = shard.applied();
-        let mut lacks_spans = !known.spans.share_with(proof) && has_quiet_spans(&self.member.directory(), entry);
+        let has_spans = has_quiet_spans(&self.member.directory(), entry);
+        let mut is_complete = spans.share_with(proof);
         let mut collecting = None;
 
         loop {
@@ -274,11 +326,11 @@ impl Freshness {
                 self.request_round(entry, proof);
             }
 
-            let collect = || Box::pin(known.spans.complete(&self.member, entry, proof, ProofPurpose::WaitingReader));
+            let collect = move || self.collect_spans(entry, spans, proof, is_complete).boxed();
             tokio::select! {
                 biased;
-                is_complete = async { collecting.get_or_insert_with(collect).await }, if lacks_spans => {
-                    lacks_spans = !is_complete;
+                has_all = async { collecting.get_or_insert_with(collect).await }, if has_spans => {
+                    is_complete = has_all;
                     collecting = None;
                 }
                 changed = applied.changed() => if changed.is_err() {
@@ -288,10 +340,27 @@ impl Freshness {
         }
     }
 
+    /// Gets further spans for a waiting reader. Returns whether the proof has spans of all its sources.
+    async fn collect_spans(&self, entry: &TableEntry, spans: &SpanCollector, proof: &Proof, is_complete: bool) -> bool {
+        if !is_complete {
+            return spans.complete(&self.member, entry, proof, ProofPurpose::WaitingReader).await;
+        }
+
+        // The spans announce an update for this replica. If their worker has ended, the next one may not send it.
+        sleep(UPDATE_WAIT).await;
+        spans.renew(&self.member, entry, proof, ProofPurpose::WaitingReader).await;
+        true
+    }
+
+    /// Waits until a replica has reached a [measured](Freshness::measure) proof, or has ended.
+    pub(crate) async fn reach_measured(&self, entry: &TableEntry, proof: &Proof, shard: &Shard) {
+        self.reach_proof(entry, &self.known_view(entry.descriptor.id).whole.spans, proof, shard, Timestamp::MAX).await;
+    }
+
     /// Asks the driver of a view with cuts not to wait for further writes. If that fails, the round only begins later.
     fn request_round(&self, entry: &TableEntry, proof: &Proof) {
         let Some(view) = self.member.directory().table(entry.descriptor.id).cloned() else { return };
-        let tables = proof.newest.iter().map(|(_, _, at)| *at).max().unwrap_or_default();
+        let tables = proof.newest.iter().map(|(_, at)| *at).max().unwrap_or_default();
         let member = self.member.clone();
         spawn(async move { wake_driver(&member, &view, WantedCut { tables, ..WantedCut::default() }).await });
     }
@@ -299,24 +368,17 @@ impl Freshness {
     /// Requests a new proof with its quiet spans, without hurrying view maintenance.
     #[doc(hidden)]
     pub async fn measure(&self, entry: &TableEntry) -> Result<Proof> {
-        let proof = self.newest_of_sources(entry, ProofPurpose::Measurement).boxed().await?;
-        self.measure_spans(entry, &SpanCollector::default(), &proof).await;
+        let proof = self.newest_of_sources(entry, None, ProofPurpose::Measurement).boxed().await?;
+        SpanCollector::default().measure(&self.member, entry, &proof).await;
         Ok(proof)
-    }
-
-    /// Makes one attempt to give a proof its quiet spans. Without them, it shows a greater age than the real one.
-    async fn measure_spans(&self, entry: &TableEntry, collector: &SpanCollector, proof: &Proof) {
-        if has_quiet_spans(&self.member.directory(), entry) {
-            collector.complete(&self.member, entry, proof, ProofPurpose::Measurement).await;
-        }
     }
 
     /// The key ranges of all sources of a view. `None` while this node's catalog cache is too old to contain all
     /// of them.
-    fn ranges_of_sources(&self, entry: &TableEntry) -> Option<Vec<(Bytes, Bytes)>> {
+    fn ranges_of_sources(&self, entry: &TableEntry) -> Option<Vec<KeyRange>> {
         let view = entry.descriptor.view.as_ref()?;
         let directory = self.member.directory();
-        view.sources.iter().map(|source| Some(directory.table(*source)?.layout.table_range())).collect()
+        view.sources.iter().map(|source| Some(directory.table(*source)?.layout.table_range().into())).collect()
     }
 
     /// Returns a proof requested at or after `since`.
@@ -327,25 +389,36 @@ impl Freshness {
         since: Instant,
         purpose: ProofPurpose,
     ) -> Result<Arc<Proof>> {
-        let newest = || known.proofs.newest().filter(|proof| proof.requested_at >= since);
+        let newest = || known.kept.newest().filter(|proof| proof.requested_at >= since);
         loop {
             // A read that has waited for the lock usually finds the proof of the read before it.
             let _asking = known.asking.lock().await;
             if let Some(proof) = newest() {
                 return Ok(proof);
             }
-            match self.newest_of_sources(entry, purpose).boxed().await {
-                Ok(proof) => {
-                    let proof = Arc::new(proof);
-                    known.proofs.keep(proof.clone());
-                    return Ok(proof);
-                }
+            match self.newest_of_sources(entry, known.slots, purpose).boxed().await {
+                Ok(proof) => return Ok(known.kept.keep(proof)),
                 Err(error) if error.reason == Reason::UnknownTable => return Err(error),
                 Err(error) => {
                     tracing::debug!(view = entry.descriptor.name, %error, "a source did not report its newest version");
                     sleep(RETRY_WAIT).await;
                 }
             }
+        }
+    }
+
+    /// Requests the proofs that later reads like this one need, unless they were requested within `age`.
+    fn prove_for_later_reads(self: &Arc<Self>, read: &ViewRead<'_>, age: Duration) {
+        let Some(owner) = &read.owner else { return self.prove_in_background(read.entry, read.whole, age) };
+        self.prove_in_background(read.entry, &owner.home, age);
+
+        let Some(home) = owner.home.kept.newest() else { return };
+        let Some(noticed) = owner.noticed_sources(&home) else {
+            return self.prove_in_background(read.entry, read.whole, age);
+        };
+        noticed.iter().for_each(|source| self.prove_in_background(read.entry, source, age));
+        if !owner.has_settled_writes(&home, read.shard) {
+            read.shard.prove_again_after(MEASUREMENT_INTERVAL_MIN);
         }
     }
 
@@ -364,14 +437,19 @@ impl Freshness {
             let known = known.clone();
             spawn(timeout_at(now + ASK_TIMEOUT, async move {
                 if let Ok(proof) = freshness.sources_since(&entry, &known, now, ProofPurpose::Measurement).await {
-                    freshness.measure_spans(&entry, &known.spans, &proof).await;
+                    known.spans.measure(&freshness.member, &entry, &proof).await;
                 }
             }));
         }
     }
 
-    /// Requests the newest versions of all shards of all sources, each confirmed by a quorum.
-    async fn newest_of_sources(&self, entry: &TableEntry, purpose: ProofPurpose) -> Result<Proof> {
+    /// Requests the newest versions of the sources, each confirmed by a quorum. `slots` is as in [`ViewProofs`].
+    async fn newest_of_sources(
+        &self,
+        entry: &TableEntry,
+        slots: Option<SlotRange>,
+        purpose: ProofPurpose,
+    ) -> Result<Proof> {
         let requested_at = self.member.clock().now();
         let directory = self.member.directory();
         let hurries_workers = purpose == ProofPurpose::WaitingReader && !entry.descriptor.has_cuts();
@@ -379,86 +457,33 @@ impl Freshness {
             // The workers of this node can send their updates while the sources are confirmed.
             let sources = entry.descriptor.view.iter().flat_map(|view| &view.sources);
             for source in sources.filter_map(|source| directory.table(*source)) {
-                source.shards.iter().for_each(|shard| self.member.hurry_worker(entry.descriptor.id, shard.id));
+                let keys = keys_in(source, slots);
+                for shard in source.shards.overlapping(&keys.start, &keys.end) {
+                    self.member.hurry_worker(entry.descriptor.id, shard.id);
+                }
             }
         }
 
         // This flag hurries all views of a source. A request for quiet spans hurries only its own.
         let awaited = hurries_workers && !has_quiet_spans(&directory, entry);
-        let mut versions = SourceVersions::request(&self.member, entry, awaited).await?;
+        let versions = SourceVersions::request_within(&self.member, entry, slots, awaited).await?;
+        let proof = versions.into_proof(requested_at, self.member.clock().now());
 
-        let source_age = versions.source_age;
-        let beyond_cuts = std::mem::take(&mut versions.beyond_cuts);
-        let mut proof = Proof::new(requested_at, versions.into_ranges(), source_age);
-        proof.beyond_cuts = beyond_cuts;
+        if purpose == ProofPurpose::WaitingReader {
+            self.counters.proofs.increment(1);
+            self.counters.shards.increment(proof.newest.len() as u64);
+        }
         Ok(proof)
-    }
-
-    /// The error for a read that has waited too long. It names the sources that the view lags behind.
-    fn behind(&self, entry: &TableEntry, shard: &Shard, proof: Option<&Proof>) -> Error {
-        let name = &entry.descriptor.name;
-        if entry.descriptor.view.as_ref().is_some_and(|view| view.paused) {
-            return paused(name).with_retry_after(RETRY_WAIT);
-        }
-        let Some(proof) = proof else {
-            return Error::new(
-                Reason::ViewBehind,
-                format!("the sources of {name} did not report their newest versions in time; try again"),
-            );
-        };
-
-        let directory = self.member.directory();
-        let mut lagging: Vec<String> = Vec::new();
-        for (start, end, _) in proof.lags(&sections(&shard.state())) {
-            if let Some(source) = table_containing(&directory, start, end) {
-                let range = source.layout.describe(start, end);
-                lagging.push(format!("{} ({range})", source.descriptor.name));
-            }
-        }
-
-        if lagging.is_empty() && !proof.beyond_cuts.is_empty() {
-            let text =
-                format!("{name} waits for the next cut of a link: see `trivet link list`, or read without a token");
-            return Error::new(Reason::ViewBehind, text).with_retry_after(RETRY_WAIT);
-        }
-        if lagging.is_empty() {
-            let text = format!("{name} was not as fresh as the read requires, but has caught up since; try again");
-            return Error::new(Reason::ViewBehind, text).with_retry_after(RETRY_WAIT);
-        }
-
-        let more = lagging.len().saturating_sub(NAMED_MAX);
-        lagging.truncate(NAMED_MAX);
-        let mut text = format!("{name} is not as fresh as the read requires: it lags behind {}", lagging.join(", "));
-        if more > 0 {
-            text.push_str(&format!(" and {more} more"));
-        }
-        if entry.descriptor.view.as_ref().is_some_and(|view| stops_at_bad_documents(&view.definition)) {
-            text.push_str(&format!("; `trivet view describe {name}` shows whether it has stopped at a bad document"));
-        }
-        Error::new(Reason::ViewBehind, text).with_retry_after(RETRY_WAIT)
     }
 
     /// Returns the sources that these sections of a view lag behind. A section is a range of the view with its own
     /// positions in the sources. Queries all shards of the sources.
     pub async fn view_is_behind(&self, entry: &TableEntry, sections: &[Watermark]) -> Result<Vec<SourceLag>> {
         let proof = self.measure(entry).await?;
-
-        let directory = self.member.directory();
-        let mut lags: Vec<SourceLag> = Vec::new();
-        for (start, end, position) in proof.lags(sections) {
-            let building = position == Timestamp::ZERO;
-            let Some(table) = table_containing(&directory, start, end).map(|table| table.descriptor.id) else {
-                continue;
-            };
-            match lags.iter_mut().find(|lag| lag.table == table) {
-                Some(lag) => lag.building |= building,
-                None => lags.push(SourceLag { table, building }),
-            }
-        }
-        Ok(lags)
+        Ok(lags_by_source(&self.member.directory(), &proof, sections))
     }
 
-    fn proofs_of(&self, view: TableId) -> Arc<ViewProofs> {
+    fn known_view(&self, view: TableId) -> Arc<KnownView> {
         let mut views = self.views.lock();
         if !views.contains_key(&view) {
             let directory = self.member.directory();
@@ -468,26 +493,13 @@ impl Freshness {
     }
 }
 
-/// The table that owns a range of encoded keys.
-fn table_containing<'a>(directory: &'a Directory, start: &Bytes, end: &Bytes) -> Option<&'a Arc<TableEntry>> {
-    directory.tables().find(|table| {
-        let (from, to) = table.layout.table_range();
-        from <= *start && *end <= to
-    })
-}
-
 /// Whether this replica has applied everything up to a version, in all of these ranges of the sources.
-fn has_applied(shard: &Shard, sources: &[(Bytes, Bytes)], upto: Timestamp) -> bool {
+fn has_applied(shard: &Shard, sources: &[KeyRange], upto: Timestamp) -> bool {
     if planted::is(Bug::TokenOfTheView) {
         return shard.state().last_timestamp >= upto;
     }
 
     let state = shard.state();
     let sections = sections(&state);
-    sources.iter().all(|(start, end)| sections.iter().all(|section| has_reached(section, start, end, upto)))
-}
-
-/// The error for a read that a paused view cannot serve.
-fn paused(name: &str) -> Error {
-    Error::new(Reason::ViewBehind, format!("the view {name} is paused: `trivet view resume {name}` lets it catch up"))
+    sources.iter().all(|source| sections.iter().all(|section| has_reached(section, source, upto)))
 }

@@ -16,6 +16,8 @@
 //! - `freshness`: the age of a replica of a view, and the wait until it is fresh enough for a read; `newest`: the
 //!   newest versions of the view's sources; `view_proofs`: whether a replica has reached them; `view_spans`: which of
 //!   them need no update of the replica; `view_recovery`: whether it may show writes that the sources have lost.
+//! - `local_views`: the few shards that prove a read of one owner; `view_state`: the proofs that reads share;
+//!   `view_lags`: the errors of a view that lags.
 //! - `view_cuts`: reads of a view with cuts; `fetch`: their fetched fields; `cut_scans`: one cut for all pages of a
 //!   scan.
 //! - `source_versions`: the versions that a view's next cut needs; `source_cuts`: how far links and mirrors let that
@@ -41,6 +43,7 @@ mod entry_point;
 mod feeding;
 mod fetch;
 mod freshness;
+mod local_views;
 mod lookup;
 pub mod metrics;
 mod names;
@@ -54,9 +57,11 @@ mod source_cuts;
 mod source_versions;
 mod survey;
 mod view_cuts;
+mod view_lags;
 mod view_proofs;
 mod view_recovery;
 mod view_spans;
+mod view_state;
 mod writing;
 
 pub(crate) use anchor::{WakeDriverAsk, WantedCut, anchor_of, wake_driver};
@@ -65,7 +70,9 @@ pub use cached::CachedGet;
 pub(crate) use confirming::CUT_RENEWAL_INTERVAL;
 pub use entry_point::{Router, mismatched};
 pub(crate) use fetch::FetchAsk;
-pub use freshness::{Freshness, SourceLag};
+pub use freshness::Freshness;
+pub(crate) use local_views::owner_in_force;
+pub use local_views::owner_path_of;
 pub(crate) use names::AtFence;
 pub use newest::{NewestAsk, NewestOfOneAsk, answer_one, answer_several, newest_of_shards};
 pub(crate) use routing::RoutePolicy;
@@ -74,4 +81,5 @@ pub(crate) use source_cuts::MirrorCutAsk;
 pub(crate) use source_versions::SourceVersions;
 pub use survey::{SurveyAnswer, SurveyAsk};
 pub(crate) use view_cuts::CutAtAsk;
-pub(crate) use view_spans::has_quiet_spans;
+pub use view_lags::SourceLag;
+pub(crate) use view_spans::{has_quiet_spans, lagging_sources};

@@ -5,9 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::{join, join_all};
+use trivet_base::keyspace::SlotRange;
 use trivet_base::runtime::Instant;
-use trivet_base::types::{Error, NodeId, Reason, ReplicaRole, Result, ShardDescriptor, ShardId, Timestamp};
-use trivet_shard::Shard;
+use trivet_base::types::{Epoch, Error, NodeId, Reason, ReplicaRole, Result, ShardDescriptor, ShardId, Timestamp};
+use trivet_shard::{LocalViews, Shard, State};
 
 use super::source_age::{SourceAge, has_its_link};
 use crate::membership::Member;
@@ -64,6 +65,34 @@ pub struct NewestAnswer {
     /// The cut of the link that feeds the shard, if it is readable. It has all changes that the source age promises.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub link_cut: Option<Timestamp>,
+    /// What a local read needs, if the shard has local views.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) home: Option<HomeAnswer>,
+}
+
+/// What a shard stores as the home of its owners.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub(super) struct HomeAnswer {
+    /// Changes whenever notices are removed or a view becomes local.
+    pub settled: (Epoch, u64),
+    pub views: LocalViews,
+    pub notices: Vec<NoticedSource>,
+}
+
+/// The slots of a source in which rows of some owners may have been written.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub(super) struct NoticedSource {
+    pub owners: SlotRange,
+    pub source: SlotRange,
+}
+
+impl HomeAnswer {
+    fn of(state: &State) -> Option<HomeAnswer> {
+        let ownership = Some(&state.ownership).filter(|ownership| !ownership.views.is_empty())?;
+        let notices =
+            ownership.notices.iter().map(|it| NoticedSource { owners: it.owners, source: it.source }).collect();
+        Some(HomeAnswer { settled: (state.epoch, ownership.changes), views: ownership.views.clone(), notices })
+    }
 }
 
 impl NewestAnswer {
@@ -93,6 +122,7 @@ impl NewestAnswer {
             source_age,
             claimed_at,
             link_cut,
+            home: HomeAnswer::of(&state),
             fence: Some(state.fence).filter(|&fence| fence != Timestamp::ZERO),
         })
     }
@@ -101,7 +131,13 @@ impl NewestAnswer {
 /// Queries the shards concurrently. The answers keep the order of the request, with `None` for a shard that fails.
 pub async fn answer_several(member: &Member, question: NewestAsk, deadline: Instant) -> Vec<Option<NewestAnswer>> {
     let asked = question.shards.iter().map(|&shard| newest_here(member, shard, question.awaited, deadline));
-    join_all(asked).await.into_iter().map(Result::ok).collect()
+    let mut answers: Vec<_> = join_all(asked).await.into_iter().map(Result::ok).collect();
+
+    // A local read asks one shard. Other reads have no use for the notices.
+    if answers.len() > 1 {
+        answers.iter_mut().flatten().for_each(|answer| answer.home = None);
+    }
+    answers
 }
 
 /// Answers a [`NewestOfOneAsk`].

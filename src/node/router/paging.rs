@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use trivet_base::catalog::TableEntry;
-use trivet_base::keyspace::{ScanCursor, scanned_in_view};
+use trivet_base::keyspace::{ScanCursor, SlotRange, scanned_in_view};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Wait, waiting};
 use trivet_base::types::{
@@ -172,7 +172,8 @@ impl Router {
         };
 
         // The sources of a view prove its freshness, not the leader of its own shard.
-        let reach = Box::pin(self.freshness.reach_view(&entry, view, &shard, request.level, context.deadline));
+        let slot = SlotRange::of_keys(&request.start, &request.end).only();
+        let reach = Box::pin(self.freshness.reach_rows(&entry, view, &shard, slot, request.level, context.deadline));
         let reached = waiting(Wait::View, reach).await?;
 
         let request = PageRequest { level: reached.level, ..request };

@@ -9,9 +9,11 @@ use bytes::Bytes;
 use futures::future::join_all;
 use parking_lot::Mutex;
 use trivet_base::catalog::{Directory, TableEntry};
-use trivet_base::runtime::{sleep, timeout};
+use trivet_base::keyspace::{KeyRange, Watermark};
+use trivet_base::runtime::{Instant, sleep, timeout};
 use trivet_base::types::{Level, NodeId, ReplicaRole, ShardDescriptor, TableId, Timestamp};
 
+use super::source_age::SourceAge;
 use super::view_proofs::{Proof, ProofPurpose, SpansBySource};
 use crate::membership::Member;
 use crate::membership::quiet_spans::{PROJECTION_WAIT, QuietSpans, QuietSpansAsk};
@@ -20,6 +22,10 @@ use crate::membership::quiet_spans::{PROJECTION_WAIT, QuietSpans, QuietSpansAsk}
 const REQUEST_TIMEOUT: Duration = PROJECTION_WAIT.saturating_mul(2);
 /// Pause of all waiting readers of a view after a request that has left spans missing.
 const RETRY_WAIT: Duration = Duration::from_millis(50);
+/// How long a reader waits for an update that the spans have announced, before it requests them again.
+pub(super) const UPDATE_WAIT: Duration = Duration::from_millis(150);
+/// Measurements request the spans of an idle source again after this time.
+const MEASURED_SPANS_AGE_MAX: Duration = Duration::from_secs(1);
 
 /// A source shard, and the version that its spans should reach.
 type MissingSpans = (Arc<ShardDescriptor>, Timestamp);
@@ -30,6 +36,21 @@ pub(crate) fn has_quiet_spans(directory: &Directory, view: &TableEntry) -> bool 
     is_running && directory.level().level >= Level::QUIET_SPANS
 }
 
+/// Those of these versions of a source whose effects the sections of a view may lack.
+pub(crate) async fn lagging_sources(
+    member: &Member,
+    view: &TableEntry,
+    versions: Vec<(KeyRange, Timestamp)>,
+    sections: &[Watermark],
+) -> Vec<(KeyRange, Timestamp)> {
+    assert!(!sections.is_empty(), "{} is compared with its source in no range", view.descriptor.name);
+    let proof = Proof::new(member.clock().now(), versions, SourceAge::Unmarked);
+    SpanCollector::default().measure(member, view, &proof).await;
+
+    let lags = |(source, at): &&(KeyRange, Timestamp)| !sections.iter().all(|it| proof.shows(it, source, *at));
+    proof.newest.iter().filter(lags).cloned().collect()
+}
+
 /// The newest quiet spans that this node knows of one view.
 #[derive(Default)]
 pub(super) struct SpanCollector {
@@ -38,6 +59,8 @@ pub(super) struct SpanCollector {
     for_readers: tokio::sync::Mutex<()>,
     /// The same for measurements. Their requests wait while the workers collect changes, and must not delay readers.
     for_measurements: tokio::sync::Mutex<()>,
+    /// When the spans of all sources were last requested. Locked while that request is in flight.
+    renewed: tokio::sync::Mutex<Option<Instant>>,
 }
 
 impl SpanCollector {
@@ -57,17 +80,58 @@ impl SpanCollector {
         }
 
         let awaited = purpose == ProofPurpose::WaitingReader;
-        let requests = by_leader(member, view, proof).into_iter().map(|(leader, shards)| async move {
-            let answer = timeout(REQUEST_TIMEOUT, request(member, leader, view.descriptor.id, shards, awaited)).await;
-            self.keep(answer.unwrap_or_default(), proof);
-        });
-        join_all(requests).await;
+        let missing = Vec::from_iter(proof.without_spans());
+        self.collect(member, view, proof, missing, awaited).await;
 
         let is_complete = self.share_with(proof);
         if awaited && !is_complete {
             sleep(RETRY_WAIT).await;
         }
         is_complete
+    }
+
+    /// Makes one attempt to give a proof its spans. Without them, it shows a greater age than the real one.
+    pub async fn measure(&self, member: &Member, view: &TableEntry, proof: &Proof) {
+        if !has_quiet_spans(&member.directory(), view) {
+            return;
+        }
+
+        let has_older_spans = !self.newest.lock().is_empty();
+        self.complete(member, view, proof, ProofPurpose::Measurement).await;
+        if has_older_spans {
+            self.renew(member, view, proof, ProofPurpose::Measurement).await;
+        }
+    }
+
+    /// Requests the spans of all sources of a proof again, unless that was done lately. A range may have got its span
+    /// after the others, or from the next worker.
+    pub async fn renew(&self, member: &Member, view: &TableEntry, proof: &Proof, purpose: ProofPurpose) {
+        let awaited = purpose == ProofPurpose::WaitingReader;
+        let age_max = if awaited { UPDATE_WAIT } else { MEASURED_SPANS_AGE_MAX };
+
+        let mut renewed = self.renewed.lock().await;
+        if renewed.is_none_or(|at| at + age_max <= member.clock().now()) {
+            let versions = Vec::from_iter(proof.newest.iter().map(|(source, at)| (&source.start, *at)));
+            self.collect(member, view, proof, versions, awaited).await;
+            *renewed = Some(member.clock().now());
+        }
+        proof.offer_later_spans(self.newest.lock().clone());
+    }
+
+    /// Requests spans for a proof. Each of the `versions` names a source shard by its first key.
+    async fn collect(
+        &self,
+        member: &Member,
+        view: &TableEntry,
+        proof: &Proof,
+        versions: Vec<(&Bytes, Timestamp)>,
+        awaited: bool,
+    ) {
+        let requests = by_leader(member, view, versions).into_iter().map(|(leader, shards)| async move {
+            let answer = timeout(REQUEST_TIMEOUT, request(member, leader, view.descriptor.id, shards, awaited)).await;
+            self.keep(answer.unwrap_or_default(), proof);
+        });
+        join_all(requests).await;
     }
 
     /// Gives a proof the spans that are known already. Returns whether it has all that it needs.
@@ -79,20 +143,27 @@ impl SpanCollector {
     /// Adds spans, and drops those of shards that have been merged.
     fn keep(&self, received: Vec<QuietSpans>, proof: &Proof) {
         let mut newest = self.newest.lock();
-        let kept = proof.newest.iter().filter_map(|(start, ..)| Some((start.clone(), newest.get(start)?.clone())));
+        let kept = proof
+            .newest
+            .iter()
+            .filter_map(|(source, _)| Some((source.start.clone(), newest.get(&source.start)?.clone())));
         let mut kept: SpansBySource = kept.collect();
 
         for spans in received {
-            if kept.get(&spans.source.0).is_none_or(|known| known.upto < spans.upto) {
-                kept.insert(spans.source.0.clone(), Arc::new(spans));
+            if kept.get(&spans.source.start).is_none_or(|known| known.upto <= spans.upto) {
+                kept.insert(spans.source.start.clone(), Arc::new(spans));
             }
         }
         *newest = Arc::new(kept);
     }
 }
 
-/// The source shards whose spans a proof lacks, by their likely leaders.
-fn by_leader(member: &Member, view: &TableEntry, proof: &Proof) -> BTreeMap<NodeId, Vec<MissingSpans>> {
+/// The source shards with these first keys, by their likely leaders.
+fn by_leader(
+    member: &Member,
+    view: &TableEntry,
+    versions: Vec<(&Bytes, Timestamp)>,
+) -> BTreeMap<NodeId, Vec<MissingSpans>> {
     let directory = member.directory();
     let shard_at = |key: &Bytes| {
         let sources = view.descriptor.view.iter().flat_map(|view| &view.sources);
@@ -104,7 +175,7 @@ fn by_leader(member: &Member, view: &TableEntry, proof: &Proof) -> BTreeMap<Node
     };
 
     let mut by_leader: BTreeMap<NodeId, Vec<MissingSpans>> = BTreeMap::new();
-    for (start, version) in proof.without_spans() {
+    for (start, version) in versions {
         let Some(shard) = shard_at(start) else { continue };
         let known = member.current_replica(&shard).and_then(|replica| replica.leader()).map(|(_, node)| node);
         let preferred = shard.replicas.iter().find(|replica| replica.role == ReplicaRole::Voter);

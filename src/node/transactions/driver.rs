@@ -113,6 +113,7 @@ impl Transactions {
             for (guest, (_, keys)) in guests.iter().zip(others) {
                 guest.admit(rank)?;
                 guest.load().count(&keys[0]);
+                guest.await_permits(&whole.write, deadline).await?;
                 guest.await_unlocked(&whole.write, None, deadline).await?;
             }
 

@@ -2,7 +2,8 @@
 //!
 //! An update is a logged command, also if it only moves a watermark. So a worker skips the ranges without effects, and
 //! publishes quiet spans for their readers (`membership::quiet_spans`). The next update of such a range begins at its
-//! stored position. Every few seconds, all ranges get an update, so that the next leader has little to read again.
+//! stored position. The next leader continues at the delivery mark (`marks`). Without current marks, all ranges get an
+//! update every few seconds instead.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,9 +11,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::join_all;
-use trivet_base::runtime::Instant;
+use trivet_base::keyspace::KeyRange;
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::types::{Position, Result, TableId, Timestamp};
+use trivet_base::types::{Level, Position, Result, TableId, Timestamp};
 use trivet_shard::{ViewCommand, ViewUpdate};
 
 use super::feed::{LostRange, ViewFeed};
@@ -46,10 +47,13 @@ impl ViewWorker {
             effects.len()
         );
 
-        // A range may be skipped only once its quiet span is published. Otherwise its readers would wait for an update.
+        // Without marks, a range may be skipped only once its span is published, because readers may not ask again.
         let now = self.maintenance.member.clock().now();
-        let skips =
-            is_foremost && self.may_skip(&feed, &to, now) && self.publish(to.after, quiet_ranges(&feed, &effects));
+        let has_marks = self.relies_on_marks();
+        let may_skip = self.may_skip(&feed, &to) && (has_marks || feed.skips_until.is_some_and(|until| now < until));
+        let is_published =
+            may_skip && is_foremost && self.board.publish(self.spans(&to, quiet_ranges(&feed, &effects)));
+        let skips = may_skip && (has_marks || is_published);
 
         let mut views = Vec::with_capacity(feed.views.len());
         let mut quiet = BTreeMap::new();
@@ -58,12 +62,12 @@ impl ViewWorker {
             let from = feed.stored(view);
             if effects.is_empty() && from == to {
                 views.push(view.clone());
-            } else if effects.is_empty() && skips {
+            } else if effects.is_empty() && skips && self.is_whole_shard(view) {
                 views.push(view.clone());
-                quiet.insert(view.0.clone(), from.after);
+                quiet.insert(view.start.clone(), from.after);
             } else {
                 let update =
-                    ViewUpdate { view: view.clone(), source: feed.source.clone(), from, to: to.clone(), effects };
+                    ViewUpdate { view: view.bounds(), source: feed.source.bounds(), from, to: to.clone(), effects };
                 sent.push(async move { (view, self.send(update).await) });
             }
         }
@@ -82,29 +86,57 @@ impl ViewWorker {
         ::metrics::counter!(metrics::VIEW_INTAKES).increment((updates - lost.len()) as u64);
         ::metrics::counter!(metrics::VIEW_INTAKES_REFUSED).increment(lost.len() as u64);
 
+        self.join_halves(&mut views);
         let skips_until = if skips { feed.skips_until } else { Some(now + quiet_time(views.len())) };
         (ViewFeed { position: to, views, quiet, skips_until, ..feed }, lost)
     }
 
-    /// Publishes the ranges on which the changes up to a version have no effect. All other ranges get an update.
-    /// Returns false if spans for this version were published before.
-    pub(super) fn publish(&self, upto: Timestamp, ranges: Vec<QuietRange>) -> bool {
-        self.board.publish(QuietSpans { source: self.range.clone(), upto, ranges })
+    /// Publishes the spans that a feed has so far. After a restart, they come from the delivery mark.
+    pub(super) fn publish(&self, feed: &ViewFeed) {
+        let quiet = |view: &KeyRange| Some(QuietRange { view: view.clone(), since: *feed.quiet.get(&view.start)? });
+        // A span speaks of the whole shard, and after a merge a feed reads only one half.
+        let ranges = feed.views.iter().filter_map(quiet).filter(|_| feed.source == self.range).collect();
+        self.board.extend(self.spans(&feed.position, ranges));
+    }
+
+    fn spans(&self, upto: &Position, ranges: Vec<QuietRange>) -> QuietSpans {
+        QuietSpans { source: self.range.clone(), upto: upto.after, ranges }
+    }
+
+    /// Whether skipped ranges of a feed need an update even if the source stays idle.
+    pub(super) fn owes_updates(&self, feed: &ViewFeed) -> bool {
+        let may_stay = self.relies_on_marks() && self.may_skip(feed, &feed.position);
+        let mut skipped = feed.views.iter().filter(|view| feed.quiet.contains_key(&view.start));
+        skipped.any(|view| !may_stay || !self.is_whole_shard(view))
+    }
+
+    /// False for a half of a merged shard. The shard stores the positions of both halves until they are equal.
+    fn is_whole_shard(&self, view: &KeyRange) -> bool {
+        let shard = self.entry.shards.locate(&view.start);
+        view.start == shard.start && view.end == shard.end
+    }
+
+    /// Joins the adjacent ranges of each shard. Such ranges are never skipped, so they have stored the same position.
+    fn join_halves(&self, views: &mut Vec<KeyRange>) {
+        views.sort();
+        views.dedup_by(|right, left| {
+            let joins = left.end == right.start && right.start != self.entry.shards.locate(&right.start).start;
+            if joins {
+                left.end = right.end.clone();
+            }
+            joins
+        });
     }
 
     /// Whether a page that leads to this position may skip ranges.
-    fn may_skip(&self, feed: &ViewFeed, to: &Position, now: Instant) -> bool {
+    fn may_skip(&self, feed: &ViewFeed, to: &Position) -> bool {
         let directory = self.maintenance.member.directory();
         let keeps_history = directory.descriptor(self.table).is_some_and(|source| source.history_ms >= HISTORY_MS_MIN);
         // A reset range is at version zero, so no span may begin there.
         let is_between_versions =
             feed.position.after > Timestamp::ZERO && feed.position.step.is_none() && to.step.is_none();
 
-        has_quiet_spans(&directory, &self.entry)
-            && keeps_history
-            && is_between_versions
-            && feed.source == self.range
-            && feed.skips_until.is_some_and(|until| now < until)
+        has_quiet_spans(&directory, &self.entry) && keeps_history && is_between_versions && feed.source == self.range
     }
 
     /// Sends one update, and returns whether it was applied.
@@ -117,7 +149,9 @@ impl ViewWorker {
         }
 
         let anchor = update.view.0.clone();
-        shards.send(&self.entry, &anchor, &ViewCommand::Update(update)).await
+        let command = ViewCommand::Update(update);
+        let shard = self.entry.shards.locate(&anchor);
+        self.maintenance.member.unless_down(shard, shards.send(&self.entry, &anchor, &command)).await
     }
 }
 
@@ -137,18 +171,25 @@ fn quiet_time(ranges: usize) -> Duration {
 /// Moves the watermarks over the last spans of a worker that has stopped. So a paused view shows how far it has come.
 /// A range that has moved meanwhile refuses its update.
 pub(super) async fn store_watermarks(maintenance: Arc<Maintenance>, view: TableId, spans: Arc<QuietSpans>) {
-    let Some(entry) = maintenance.member.directory().table(view).cloned() else { return };
+    let directory = maintenance.member.directory();
+    let Some(entry) = directory.table(view).cloned() else { return };
+
+    // The next worker of a running view continues at the mark.
+    if directory.level().level >= Level::DELIVERY_MARKS && has_quiet_spans(&directory, &entry) {
+        return;
+    }
+
     let sent = spans.ranges.iter().map(|range| {
         let update = ViewCommand::Update(ViewUpdate {
-            view: range.view.clone(),
-            source: spans.source.clone(),
+            view: range.view.bounds(),
+            source: spans.source.bounds(),
             from: Position::after(range.since),
             to: Position::after(spans.upto),
             effects: Vec::new(),
         });
         let shards = &maintenance.shards;
         let entry = &entry;
-        async move { shards.send(entry, &range.view.0, &update).await }
+        async move { shards.send(entry, &range.view.start, &update).await }
     });
 
     // After a failure, the next worker reads these changes again.

@@ -5,15 +5,16 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use trivet_base::keyspace::KeyRange;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Position, Timestamp};
 
 /// A feed: ranges of the view that are at the same position in the same part of the source.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct ViewFeed {
-    pub source: (Bytes, Bytes),
+    pub source: KeyRange,
     pub position: Position,
-    pub views: Vec<(Bytes, Bytes)>,
+    pub views: Vec<KeyRange>,
     /// Whether the last page was full, so that many changes remain. Feeds at later positions do not wait for such a
     /// feed.
     pub is_far_behind: bool,
@@ -21,13 +22,13 @@ pub(super) struct ViewFeed {
     pub read: Option<Instant>,
     /// The stored positions of the ranges that the last pages have skipped, by their first keys.
     pub quiet: BTreeMap<Bytes, Timestamp>,
-    /// Until this time, pages may skip the ranges on which they have no effect.
+    /// Until this time, pages may skip the ranges on which they have no effect, even without delivery marks.
     pub skips_until: Option<Instant>,
 }
 
 impl ViewFeed {
     /// A feed of ranges that have stored this position.
-    pub fn at(source: (Bytes, Bytes), position: Position, views: Vec<(Bytes, Bytes)>) -> ViewFeed {
+    pub fn at(source: KeyRange, position: Position, views: Vec<KeyRange>) -> ViewFeed {
         ViewFeed {
             source,
             position,
@@ -39,9 +40,16 @@ impl ViewFeed {
         }
     }
 
+    /// Moves a new feed on to a delivery mark. Its ranges have no effects up to there.
+    pub fn quiet_until(self, mark: Timestamp) -> ViewFeed {
+        assert!(self.position.step.is_none() && self.position.after < mark, "{:?} is not before {mark}", self.position);
+        let quiet = self.views.iter().map(|view| (view.start.clone(), self.position.after)).collect();
+        ViewFeed { position: Position::after(mark), quiet, ..self }
+    }
+
     /// The position that a range of the feed has stored.
-    pub fn stored(&self, view: &(Bytes, Bytes)) -> Position {
-        self.quiet.get(&view.0).map_or_else(|| self.position.clone(), |since| Position::after(*since))
+    pub fn stored(&self, view: &KeyRange) -> Position {
+        self.quiet.get(&view.start).map_or_else(|| self.position.clone(), |since| Position::after(*since))
     }
 
     /// Removes `some` ranges of the view from the feed, starting with number `first` and wrapping around. Returns them
@@ -53,6 +61,10 @@ impl ViewFeed {
 
         let rest = self.views.split_off(some.min(count));
         let lost = std::mem::replace(&mut self.views, rest);
+        for view in &lost {
+            self.quiet.remove(&view.start);
+        }
+
         let lost = lost.into_iter().map(|view| LostRange { view, source: self.source.clone() }).collect();
         (lost, (!self.views.is_empty()).then_some(self))
     }
@@ -61,8 +73,8 @@ impl ViewFeed {
 /// A range of the view whose position in a range of the source is unknown, so that the worker has to request it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct LostRange {
-    pub view: (Bytes, Bytes),
-    pub source: (Bytes, Bytes),
+    pub view: KeyRange,
+    pub source: KeyRange,
 }
 
 /// Joins feeds at the same position if they read the same part of the source, or if they read adjacent parts for the
@@ -89,14 +101,14 @@ pub(super) fn join(feeds: &mut Vec<ViewFeed>) {
     for feed in joined {
         let beside = feeds.iter_mut().find(|known| {
             let between_steps = feed.position.step.is_none() && feed.position != Position::BEGINNING;
-            known.source.1 == feed.source.0
+            known.source.end == feed.source.start
                 && known.position == feed.position
                 && between_steps
                 && known.views == feed.views
                 && known.quiet == feed.quiet
         });
         match beside {
-            Some(known) => known.source.1 = feed.source.1,
+            Some(known) => known.source.end = feed.source.end,
             None => feeds.push(feed),
         }
     }
@@ -107,8 +119,8 @@ mod tests {
     use super::*;
 
     fn feed(source: (&'static str, &'static str), after: u64, views: &[(&'static str, &'static str)]) -> ViewFeed {
-        let views = views.iter().map(|&(start, end)| (start.into(), end.into())).collect();
-        ViewFeed::at((source.0.into(), source.1.into()), Position::after(Timestamp(after)), views)
+        let views = views.iter().map(|&(start, end)| KeyRange::new(start, end)).collect();
+        ViewFeed::at(KeyRange::new(source.0, source.1), Position::after(Timestamp(after)), views)
     }
 
     #[test]
@@ -143,7 +155,7 @@ mod tests {
             feeds,
             [feed(("a", "m"), 5, &[("1", "2"), ("2", "3")]), feed(("a", "m"), 4, &[("3", "4")])].map(|mut feed| {
                 if feed.position.after == Timestamp(5) {
-                    feed.source.1 = "z".into();
+                    feed.source.end = "z".into();
                 }
                 feed
             })

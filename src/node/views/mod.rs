@@ -2,17 +2,18 @@
 //!
 //! A worker reads the changes of its source shard, computes their effects on the view (`projection`), and sends each
 //! shard of the view the effects on its rows. The view's shard changes its rows and its watermark in one step
-//! (`shard::views`). The watermark says which changes of the sources the shard has applied. The worker itself stores
-//! nothing, so the next leader of the source shard starts a new worker that continues from the watermarks. The view's
-//! shards refuse commands from a former leader that still believes it leads. View maintenance therefore needs no lease,
-//! no election and no state outside the view.
+//! (`shard::views`). The watermark says which changes of the sources the shard has applied. The next leader of the
+//! source shard starts a new worker that continues from the watermarks, or from the source's delivery mark if that is
+//! later. The view's shards refuse commands from a former leader that still believes it leads. View maintenance
+//! therefore needs no lease and no election.
 //!
 //! A new view first copies the state of each source at one moment, and then applies the changes since (`worker`).
 //!
 //! Parts:
 //! - `workers` starts the workers. A `worker` updates one view from one source shard, one `page` at a time. It sends
 //!   changes together to all ranges of the view that are at the same position in the source (`feed`), and slows down
-//!   under client load (`throttle`). `delivery` sends a page to the ranges that it changes.
+//!   under client load (`throttle`). `delivery` sends a page to the ranges that it changes, `marks` stores how far
+//!   all ranges have come, and `positions` finds out where they continue.
 //! - `rounds` maintains the views with cuts, which have no workers. `pins` keeps the history that they need.
 //! - `expiry` deletes the expired rows of sources, so that they leave the views. `expiries` knows which are next.
 //! - `shards` sends commands to the shards of a view, and reads their watermarks.
@@ -38,10 +39,12 @@ mod expiry;
 mod faults;
 mod feed;
 mod lag;
+mod marks;
 mod meter;
 pub mod metrics;
 mod page;
 mod pins;
+mod positions;
 mod problems;
 mod progress;
 mod projector;

@@ -6,6 +6,7 @@
 //! at it (`bad_documents`).
 
 use bytes::Bytes;
+use trivet_base::keyspace::KeyRange;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::timeout_at;
 use trivet_base::types::{Edition, Error, Position, ReadLevel, Reason, Result, Step, Timestamp};
@@ -71,7 +72,7 @@ impl ViewWorker {
         limits: PageLimits,
         until: Option<Timestamp>,
     ) -> Result<(Vec<ChangedRow>, Position)> {
-        let (start, end) = feed.source.clone();
+        let (start, end) = feed.source.bounds();
         let epoch = self.shard.state().epoch;
         let now = self.maintenance.member.clock().now();
 
@@ -85,6 +86,9 @@ impl ViewWorker {
                     let _ = timeout_at(now + self.changes_wait(), applied.changed()).await;
                     return Ok((Vec::new(), feed.position.clone()));
                 }
+
+                // A former leader would copy an old state, and a delivery mark would then skip the changes since.
+                self.shard.confirm(now + ASK_TIMEOUT).await?;
                 let upto = self.shard.state().last_timestamp;
                 Some(Step { upto, before: end.clone(), whole: true })
             }
@@ -119,8 +123,8 @@ impl ViewWorker {
         let request = FollowRequest { start, end, position, with_replaced: true, limits, until, with_progress: true };
         let deadline = match until {
             Some(_) => now,
-            None if feed.quiet.is_empty() => now + self.changes_wait(),
-            None => feed.skips_until.unwrap_or(now),
+            None if self.owes_updates(feed) => feed.skips_until.unwrap_or(now),
+            None => now + self.changes_wait(),
         };
 
         let page = self.shard.changes(epoch, request, deadline).await?.body;
@@ -164,7 +168,7 @@ impl ViewWorker {
     }
 
     /// Computes the effects of changes on each of these ranges of the view.
-    pub(super) async fn project(&self, changes: Vec<ChangedRow>, views: Vec<(Bytes, Bytes)>) -> Result<PageEffects> {
+    pub(super) async fn project(&self, changes: Vec<ChangedRow>, views: Vec<KeyRange>) -> Result<PageEffects> {
         let page = PageEffects { effects: vec![Vec::new(); views.len()], bad: Vec::new(), fitting: None };
         if changes.is_empty() {
             return Ok(page);
@@ -191,7 +195,7 @@ impl ViewWorker {
                 }
                 for effect in coalesce(std::mem::take(&mut all)) {
                     let anchor = view.encode(&[b"{", &effect.tag[..], b"}"].concat());
-                    let place = views.iter().position(|(start, end)| *start <= anchor && anchor < *end);
+                    let place = views.iter().position(|range| range.contains(&anchor));
                     // Other feeds send the effects on other ranges.
                     if let Some(place) = place {
                         page.effects[place].push(effect.encode());

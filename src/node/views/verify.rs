@@ -21,7 +21,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures::future::try_join_all;
+use futures::future::{join_all, try_join_all};
 use tokio::sync::Semaphore;
 use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::Watermark;
@@ -43,6 +43,8 @@ use crate::membership::Member;
 use crate::peers::ask::{ASK_TIMEOUT, Question};
 use crate::router::{Freshness, Routing, has_quiet_spans};
 
+/// How long a comparison waits for the updates that are on their way to the view.
+const UPDATES_WAIT: Duration = Duration::from_millis(500);
 /// How long a caller waits for a comparison that shows no progress. Nodes up to 0.4.0 show none, and stop by then.
 pub const VERIFY_TIMEOUT: Duration = Duration::from_secs(600);
 /// Number of buckets in the checksums of all compared shards together.
@@ -371,6 +373,12 @@ impl Comparison {
 
         let deadline = self.member.clock().now() + ASK_TIMEOUT;
         try_join_all(shards.iter().map(|shard| shard.confirm(deadline))).await?;
+
+        // A range that waits for an update has no span, and the source may have trimmed its old position.
+        if let (Some(view), Some(proof)) = (view, &proof) {
+            timeout(UPDATES_WAIT, join_all(shards.iter().map(|shard| freshness.reach_measured(view, proof, shard))))
+                .await;
+        }
 
         // Read all states at once, so that few changes lie between their positions.
         let moments = shards.iter().map(|shard| {

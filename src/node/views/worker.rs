@@ -31,27 +31,28 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use futures::StreamExt;
-use futures::future::{BoxFuture, FutureExt, join_all};
+use futures::future::{BoxFuture, FutureExt};
 use futures::stream::FuturesUnordered;
+use parking_lot::Mutex;
 use trivet_base::catalog::TableEntry;
-use trivet_base::keyspace::{Layout, Part};
+use trivet_base::keyspace::{KeyRange, Layout};
 use trivet_base::runtime::{Instant, random_u64, sleep, sleep_until, yield_now};
-use trivet_base::types::{Epoch, Error, Position, Reason, Result, Step, TableId, Timestamp};
+use trivet_base::types::{Epoch, Error, Position, Reason, Result, TableId, Timestamp};
 use trivet_client::bulk::is_history_gone;
 use trivet_projection::BadDocuments;
-use trivet_shard::{Reset, Shard, ViewCommand};
+use trivet_shard::Shard;
 
 use super::bad_documents::{STOPPED_WAIT, Stops};
 use super::feed::{LostRange, ViewFeed, join};
 use super::lag::WorkerProgress;
+use super::marks::MarkSchedule;
 use super::meter::LoadCounts;
+use super::metrics;
 use super::page::{ChangedRow, PageEffects};
 use super::projector::CompiledView;
 use super::shards::ViewShards;
 use super::throttle::Throttle;
-use super::{ChangeViewAsk, metrics};
 use crate::membership::Member;
 use crate::membership::quiet_spans::WorkerBoard;
 use crate::peers::ask::ASK_TIMEOUT;
@@ -97,8 +98,9 @@ pub(super) struct ViewWorker {
     /// The view contains the values that expire after this time; none if it is [`Timestamp::MAX`].
     pub(super) expiring_after: Timestamp,
     /// The range of the source shard when the worker began.
-    pub(super) range: (Bytes, Bytes),
+    pub(super) range: KeyRange,
     pub(super) board: Arc<WorkerBoard>,
+    pub(super) marks: Mutex<MarkSchedule>,
     /// The position of the slowest feed.
     progress: WorkerProgress,
     throttle: Throttle,
@@ -156,19 +158,24 @@ pub(super) async fn run(
             stops: compiled.definition.on_bad_document == BadDocuments::Stop,
             compiled,
             expiring_after,
-            range: (state.start.clone(), state.end.clone()),
+            range: state.range(),
+            marks: Mutex::default(),
             board: board.clone(),
             progress: progress.clone(),
             throttle,
         };
 
-        let ended = worker.work(epoch).await;
+        let ended = tokio::select! {
+            biased;
+            ended = worker.work(epoch) => ended,
+            () = worker.await_disturbed_range() => Ok(()),
+        };
         if !shard.is_leader() {
             // The new leader of the shard starts a worker of its own.
             return;
         }
         let Err(error) = ended else {
-            // Shards have changed, so request the positions again.
+            // Shards or positions have changed, so request the positions again.
             sleep(RANGE_WAIT).await;
             continue;
         };
@@ -178,13 +185,13 @@ pub(super) async fn run(
 
 /// The result of one of the worker's futures.
 #[derive(Default)]
-struct WorkerEvent {
+pub(super) struct WorkerEvent {
     /// The number of the step that has ended, if this is the result of a step.
     stepped: Option<u64>,
     /// Feeds that can continue.
-    ready: Vec<ViewFeed>,
+    pub ready: Vec<ViewFeed>,
     /// Ranges whose positions must be requested.
-    lost: Vec<LostRange>,
+    pub lost: Vec<LostRange>,
 }
 
 impl ViewWorker {
@@ -196,9 +203,10 @@ impl ViewWorker {
         let mut in_flight: Vec<(u64, ViewFeed)> = Vec::new();
         let mut ready: Vec<ViewFeed> = Vec::new();
         let mut steps = 0;
-        running.push(
-            self.request_positions(vec![LostRange { view: self.entry.layout.table_range(), source }], Duration::ZERO),
-        );
+        running.push(self.request_positions(
+            vec![LostRange { view: self.entry.layout.table_range().into(), source }],
+            Duration::ZERO,
+        ));
 
         loop {
             let same_view = self.maintenance.member.directory().table(self.entry.descriptor.id).is_some_and(|now| {
@@ -229,7 +237,12 @@ impl ViewWorker {
             }
             ready = waiting;
 
-            let positions = in_flight.iter().map(|(_, feed)| feed).chain(&ready).map(|feed| &feed.position);
+            // Every other running future looks for lost ranges.
+            let has_lost_ranges = running.len() > in_flight.len();
+            let all_feeds = in_flight.iter().map(|(_, feed)| feed).chain(&ready);
+            self.mark_delivery(epoch, all_feeds.clone(), has_lost_ranges);
+
+            let positions = all_feeds.map(|feed| &feed.position);
             self.progress.note(positions.clone());
             self.pin(positions);
 
@@ -303,101 +316,6 @@ impl ViewWorker {
         }
     }
 
-    /// Marks the view as rebuilding, then resets the ranges that need trimmed changes.
-    async fn reset_trimmed_ranges(&self) -> Result<()> {
-        let name = &self.entry.descriptor.name;
-        let request = ChangeViewAsk { ready: Some(false), rebuilding: Some(true), ..ChangeViewAsk::of(name) };
-        self.maintenance.member.ask_system_leader(&request).await?;
-
-        for shard in self.entry.shards.iter() {
-            let view = (Bytes::copy_from_slice(&shard.start), Bytes::copy_from_slice(&shard.end));
-            let answer = self.maintenance.shards.watermarks(&self.entry, &view.0).await?;
-            let source = self.shard.state();
-            let gone = |part: &Part| match &part.position {
-                Some(Position { step: Some(Step { upto, whole: true, .. }), .. }) => *upto < source.horizon,
-                Some(Position { after, .. }) => {
-                    *after > Timestamp::ZERO && *after < source.trimmed.within(&part.start, &part.end)
-                }
-                None => false,
-            };
-
-            for section in answer.sections(&view.0, &view.1)? {
-                for part in section.within(&source.start, &source.end).into_iter().filter(&gone) {
-                    let view = (section.start.clone(), section.end.clone());
-                    let expected = part.position.unwrap_or_default();
-                    tracing::info!(view = name, shard = %shard.id, ?expected, "a range of a view is being reset");
-                    let clear = ViewCommand::Reset(Reset { view, source: (part.start, part.end), expected });
-                    // Each command removes some rows. The last one finds no rows left, or finds that another worker has
-                    // finished the removal.
-                    while !self.maintenance.shards.send(&self.entry, &section.start, &clear).await? {}
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// Continues to remove the rows of ranges that are being reset. The worker that started the removal may have
-    /// failed, but it had already marked the view as rebuilding.
-    async fn continue_reset(&self, feed: &ViewFeed) -> Vec<LostRange> {
-        let source = feed.source.clone();
-        let cleared = feed.views.iter().map(|view| {
-            let reset = Reset { view: view.clone(), source: source.clone(), expected: feed.position.clone() };
-            let clear = ViewCommand::Reset(reset);
-            async move { self.maintenance.shards.send(&self.entry, &view.0, &clear).await }
-        });
-
-        for (view, cleared) in feed.views.iter().zip(join_all(cleared).await) {
-            tracing::debug!(view = self.entry.descriptor.name, range = ?view, ?cleared, "removing rows of a view");
-        }
-        feed.views.iter().map(|view| LostRange { view: view.clone(), source: source.clone() }).collect()
-    }
-
-    /// After a pause, asks the view's shards which source positions these ranges have reached.
-    fn request_positions(&self, lost: Vec<LostRange>, pause: Duration) -> BoxFuture<'_, Result<WorkerEvent>> {
-        async move {
-            sleep(pause).await;
-            let mut asked = Vec::new();
-            for LostRange { view: (start, end), source } in &lost {
-                for shard in self.entry.shards.overlapping(start, end) {
-                    let from = start.clone().max(Bytes::copy_from_slice(&shard.start));
-                    let to = end.clone().min(Bytes::copy_from_slice(&shard.end));
-                    asked.push(async move {
-                        (self.maintenance.shards.watermarks(&self.entry, &from).await, (from, to), source)
-                    });
-                }
-            }
-
-            let mut event = WorkerEvent::default();
-            for (answer, view, source) in join_all(asked).await {
-                match answer {
-                    Ok(answer) if answer.start <= view.0 && view.1 <= answer.end => {
-                        for section in answer.sections(&view.0, &view.1)? {
-                            for part in section.within(&source.0, &source.1) {
-                                let views = vec![(section.start.clone(), section.end.clone())];
-                                event.ready.push(ViewFeed::at(
-                                    (part.start, part.end),
-                                    part.position.unwrap_or_default(),
-                                    views,
-                                ));
-                            }
-                        }
-                    }
-                    answer => {
-                        // The shard did not answer, or it was split or merged, which the catalog cache will soon show.
-                        tracing::debug!(
-                            view = self.entry.descriptor.name,
-                            ?answer,
-                            "the position of a view's shard could not be read; trying again"
-                        );
-                        event.lost.push(LostRange { view, source: source.clone() });
-                    }
-                }
-            }
-            Ok(event)
-        }
-        .boxed()
-    }
-
     /// Pauses until `latest`, or until a reader waits for changes after the last page. That page was read at the time
     /// `read`, and ends with the version `after`.
     async fn pause_unless_awaited(&self, after: Timestamp, read: Instant, latest: Instant) {
@@ -416,7 +334,7 @@ impl ViewWorker {
             event.lost = self.continue_reset(&feed).await;
             return Ok(event);
         }
-        self.publish(feed.position.after, Vec::new());
+        self.publish(&feed);
 
         let newest = self.shard.state().last_timestamp;
         let now = self.maintenance.member.clock().now();
@@ -430,7 +348,7 @@ impl ViewWorker {
 
         let began = self.maintenance.member.clock().now();
         let (mut changes, mut to) = self.page(&feed, page_settings.limits, until).await?;
-        if changes.is_empty() && to == feed.position && feed.quiet.is_empty() {
+        if changes.is_empty() && to == feed.position && !self.owes_updates(&feed) {
             if until.is_some() {
                 // The previous leader of the source shard has already sent these changes to other ranges, but this
                 // replica has not applied them yet.

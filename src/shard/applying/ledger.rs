@@ -19,6 +19,7 @@ use crate::applying::evaluate::{Evaluated, evaluate};
 use crate::applying::outcomes::{self, CachedOutcome, OutcomeKey, OutcomeRecord, RecentOutcomes, Verdict};
 use crate::applying::scratch::{Scratch, run_step};
 use crate::applying::work_limits::{ENTRY_READ_BYTES_MAX, deferral};
+use crate::changes::marks::MarkCommand;
 use crate::changes::tail::AppliedChanges;
 use crate::proposing::command::Command;
 use crate::proposing::proposal::{Absorb, Proposal, Split};
@@ -262,7 +263,7 @@ impl Ledger {
             return Ok(Err(refusal));
         }
 
-        // Views, links and fences need no request ids: positions and revisions make a repeat harmless.
+        // Only writes need request ids. Positions, revisions and generations make a repeat of the others harmless.
         if let Some(view) = &command.view {
             let timestamp = stamped.max(self.state.last_timestamp.next());
             let (verdict, versions) =
@@ -275,6 +276,12 @@ impl Ledger {
         }
         if let Some(feed) = &command.feed {
             return self.apply_link(feed, stamped, work);
+        }
+        if let Some(owner) = &command.owner {
+            return Ok(self.apply_ownership(owner, stamped));
+        }
+        if let Some(mark) = &command.delivered {
+            return Ok(self.apply_delivery_mark(mark));
         }
         if command.fence != Timestamp::ZERO {
             return Ok(self.apply_fence(command.fence, work));
@@ -315,15 +322,30 @@ impl Ledger {
             return Ok(Err(refusal));
         }
 
-        // From here on, the outcome is final: it is stored in the same batch as the versions.
         let timestamp = self.advance(proposal.stamped);
         let Evaluated { verdict, versions, .. } = self.evaluate(command, timestamp, work)?;
+        if let Err(refusal) = self.check_permits(&versions, &mut work.scratch)? {
+            return Ok(Err(refusal));
+        }
+
+        // From here on, the outcome is final: it is stored in the same batch as the versions.
         let carry = proposal.versions_carry_outcomes && outcomes::is_carried(write, timestamp);
         let origin = write.request.filter(|_| carry).map(|request| Origin { request, fingerprint });
         self.store_versions(timestamp, versions, origin.as_ref(), work)?;
         let record = OutcomeRecord { fingerprint, decided: timestamp, verdict: verdict.clone() };
         self.store_outcome(anchor, write.request, record, carry, work)?;
         Ok(verdict)
+    }
+
+    /// Stores a delivery mark. It takes no timestamp, because the view would then lag again.
+    fn apply_delivery_mark(&mut self, command: &MarkCommand) -> Verdict {
+        if self.state.sealed_for.is_some() {
+            return Err(self.wrong_epoch());
+        }
+
+        let range = self.state.range();
+        Arc::make_mut(&mut self.state.delivery_marks).apply(command, range);
+        Ok(self.done())
     }
 
     /// Applies a command of a view with cuts. A round leaves one version of each visible row.

@@ -87,7 +87,13 @@ impl Shard {
                 write.operations.extend(actions.map(|action| Operation { key: key.clone(), action }));
             }
 
-            let outcome = self.write(epoch, write, deadline).await?.body;
+            let outcome = match self.write(epoch, write, deadline).await {
+                // No router repeats this write. The repeat waits for the permits of foreign rows.
+                Err(error) if error.reason == Reason::KeyLocked && self.shared.missing_permits.has_refused(keys) => {
+                    continue;
+                }
+                written => written?.body,
+            };
 
             // Repeat with the put if the horizon has passed the expiry meanwhile.
             if !outcome.applied || has_put == needs_put() {

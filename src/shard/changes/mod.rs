@@ -21,14 +21,15 @@
 //! consumer that asks for [`ALL_STORED_VERSIONS`] goes without the trimmed ones.
 //!
 //! `page` has the request and its answer, and `replaced` adds the versions that recent changes have replaced.
-//! `trimming` advances the horizon. Two files serve only views: `expired` turns expiries into changes, and `awaited`
-//! tells their workers that a reader waits.
+//! `trimming` advances the horizon. Three files serve only views: `expired` turns expiries into changes, `awaited`
+//! tells their workers that a reader waits, and `marks` stores how far they have come.
 //!
 //! Out of scope: which shards a range belongs to, and what happens to positions when shards are split or merged
 //! (`node::router`).
 
 pub mod awaited;
 pub mod expired;
+pub mod marks;
 pub mod page;
 pub mod replaced;
 pub mod searches;

@@ -40,6 +40,11 @@ impl Ledger {
             return Ok(Err(Error::invalid("a key of the feed lies outside its range; nothing was changed")));
         }
 
+        // A feed leaves no notices. The leaders end the checks of the owner once they know the link.
+        if self.state.ownership.path.is_some() {
+            return Ok(Err(owner_is_checked()));
+        }
+
         // Compaction may have dropped a deletion before the horizon, and the repair would then restore the row.
         let is_trimmed = feed.seen.is_some_and(|seen| seen < self.state.horizon);
         let has_foreign_mark = feed.mark.is_some_and(|mark| mark > self.state.last_timestamp);
@@ -70,6 +75,13 @@ impl Ledger {
         self.store_versions(timestamp, versions, None, work)?;
         Ok(Ok(Outcome { integers: vec![skipped], ..self.done() }))
     }
+}
+
+/// The refusal of a feed while other shards may have local views.
+pub(super) fn owner_is_checked() -> Error {
+    let text = "the table still has local views, which end once all its shards answer: try again, and see `trivet \
+                cluster status` if this lasts";
+    Error::new(Reason::KeyLocked, text)
 }
 
 /// Reads the outcome of a feed, whose only integer is the number of skipped rows.

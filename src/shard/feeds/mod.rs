@@ -99,6 +99,13 @@ impl Shard {
             self.load.count_written(feed.rows.len());
         }
 
+        // Wait outside the log, because the router would propose a refused feed again at once.
+        self.check_writable()?;
+        let released = self.await_state(|state| state.ownership.path.is_none(), deadline).await;
+        if released.is_err_and(|error| error.reason == Reason::KeyLocked) {
+            return Err(apply::owner_is_checked());
+        }
+
         let outcome = self.commit_for_link(epoch, FeedCommand::Feed(feed), deadline).await?;
         Ok(self.served_to_link(apply::fed(&outcome), epoch))
     }

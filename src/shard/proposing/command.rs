@@ -8,7 +8,9 @@ use trivet_base::types::{
 };
 use trivet_wire::proto::internal as log;
 
+use crate::changes::marks::MarkCommand;
 use crate::feeds::FeedCommand;
+use crate::owners::state::OwnerCommand;
 use crate::transactions::TransactionStep;
 use crate::views::{RoundCommand, ViewCommand};
 
@@ -43,6 +45,12 @@ pub struct Command {
     pub fence: Timestamp,
     /// A command of a view with cuts. If it is set, `write` is empty.
     pub round: Option<Box<RoundCommand>>,
+    /// A command for the owner of the table. If it is set, `write` is empty.
+    #[doc(hidden)]
+    pub owner: Option<Box<OwnerCommand>>,
+    /// A new delivery mark. If it is set, `write` is empty.
+    #[doc(hidden)]
+    pub delivered: Option<Box<MarkCommand>>,
 }
 
 /// Settings on which the effect of a write depends. They travel in the log, so all replicas use the same. They are no
@@ -111,6 +119,8 @@ impl Command {
             limits_work: self.settings.limits_work,
             fence: self.fence.0,
             round: self.round.as_ref().map(|command| Box::new(command.to_log())),
+            owner: self.owner.as_ref().map(|command| Box::new(command.to_log())),
+            delivered: self.delivered.as_ref().map(|command| Box::new(command.to_log())),
             feed: self.feed.as_ref().map(|command| Box::new(command.to_log())),
         }
     }
@@ -138,6 +148,8 @@ impl Command {
             step: command.step.map(|step| TransactionStep::from_log(*step).map(Box::new)).transpose()?,
             fence: Timestamp(command.fence),
             round: command.round.map(|command| RoundCommand::from_log(*command).map(Box::new)).transpose()?,
+            owner: command.owner.map(|command| OwnerCommand::from_log(*command).map(Box::new)).transpose()?,
+            delivered: command.delivered.map(|command| Box::new(MarkCommand::from_log(*command))),
             feed: command.feed.map(|command| FeedCommand::from_log(*command).map(Box::new)).transpose()?,
             view: command.upkeep.map(|command| ViewCommand::from_log(*command)).transpose()?,
         })
@@ -200,6 +212,7 @@ impl Command {
             + view
             + self.round.as_deref().map_or(0, RoundCommand::bytes)
             + self.feed.as_deref().map_or(0, FeedCommand::bytes)
+            + self.owner.as_deref().map_or(0, |command| command.to_log().encoded_len())
             + 64
     }
 }

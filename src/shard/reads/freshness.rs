@@ -94,7 +94,8 @@ impl Shard {
 
     /// Requests a proof for later readers, if the last one was requested at least `interval` ago. Does not wait for the
     /// proof.
-    pub(crate) fn prove_again_after(&self, interval: Duration) {
+    #[doc(hidden)]
+    pub fn prove_again_after(&self, interval: Duration) {
         if self.line.proofs.request(self.clock.now(), interval) && self.line.gate.try_send(GateRequest::Later).is_err()
         {
             self.line.proofs.cancel_request();

@@ -145,7 +145,7 @@ pub(crate) fn divide(
     if planted::is(Bug::LocksLostInSplit) {
         pending = Default::default();
     }
-    let child = State {
+    let mut child = State {
         start: split.at.clone(),
         epoch,
         divided_at: 0,
@@ -161,6 +161,9 @@ pub(crate) fn divide(
     state.end = split.at.clone();
     state.epoch = epoch;
     state.divided_at = index;
+
+    child.narrow_beside(state.slots());
+    state.narrow_beside(child.slots());
     Ok(SplitChild { state: child, initial })
 }
 

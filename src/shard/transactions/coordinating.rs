@@ -111,6 +111,7 @@ impl Shard {
             _ => {}
         }
         self.count_and_date(&mut command.write, deadline).await?;
+        self.await_permits(&command.write, deadline).await?;
 
         // A `Prepare` keeps its turn until its locks are applied, so that no later writer passes it.
         let write = &command.write;

@@ -108,6 +108,15 @@ impl Ledger {
             shares[at].push((key, written));
         }
 
+        // Check every guest, so that one repeat requests all missing permits.
+        let mut permitted = Ok(());
+        for (ledger, versions) in all.iter().zip(&shares) {
+            permitted = permitted.and(ledger.check_permits(versions, &mut work.scratch)?);
+        }
+        if let Err(refusal) = permitted {
+            return Ok(Err(refusal));
+        }
+
         for (number, (ledger, mut versions)) in all.iter_mut().zip(shares).enumerate() {
             neighbours.touched.extend(ledger.open().then_some(ledger.shard));
             neighbours.joints.note(ledger.state.table, neighbours.index);

@@ -70,6 +70,11 @@ impl Ledger {
             failed => return Ok(failed),
         };
 
+        // A permit is needed only now. Its notice stays until these locks have ended.
+        if let Err(refusal) = self.check_permits(&evaluated.versions, &mut work.scratch)? {
+            return Ok(Err(refusal));
+        }
+
         // Each key gets one lock. The order matters: a stronger effect replaces a weaker one.
         let write = &command.write;
         let tested = if evaluated.valid_until_ms.is_some() { Effect::Exclusive } else { Effect::Shared };
@@ -137,8 +142,12 @@ impl Ledger {
             |outcome: Outcome| if outcome.applied { Outcome { timestamp: version, ..outcome } } else { outcome };
         let verdict = own.and(ballot.clone()).verdict.map(at_version);
 
-        // This is the commit. The record lets the other shards finish, even if the driver fails now.
         if verdict.as_ref().is_ok_and(|outcome| outcome.applied) {
+            if let Err(refusal) = self.check_permits(&evaluated.versions, &mut work.scratch)? {
+                return Ok(Err(refusal));
+            }
+
+            // This is the commit. The record lets the other shards finish, even if the driver fails now.
             self.store_versions(version, evaluated.versions, None, work)?;
             if !planted::is(Bug::DecisionForgotten) {
                 let decision = Decision { attempt: attempt.clone(), version, locked: decide.locked.clone() };
