@@ -4,6 +4,7 @@ Imported, never run.
 """
 
 import collections
+import contextlib
 import json
 import os
 import pathlib
@@ -75,6 +76,11 @@ class Cluster:
     def __exit__(self, *_):
         for command in self.commands:
             command.kill()
+        # The data is wiped anyway. An orderly stop takes seconds, and a signal during it would leave nodes running.
+        for node in self.nodes:
+            with contextlib.suppress(OSError, ValueError):
+                if os.path.basename(self.data) in pathlib.Path(f"/proc/{self.pid(node)}/cmdline").read_text():
+                    self.kill(node)
         self.script("down", "--wipe")
         for limit in self.limits:
             limit.remove()

@@ -1,10 +1,12 @@
 """Turns measurements into rows of the goals that cluster/compare prints."""
 
+import statistics
 from collections.abc import Sequence
 from typing import Any
 
-from .memory import Memory
+from .memory import Memory, highest_peak
 from .rounds import Series
+from .stores import Store
 from .workloads import CALLERS, SHARDS
 
 # The sizes for which the goals are stated.
@@ -23,7 +25,10 @@ JOB_RATE_RATIOS = {"job": 1.1, "hot checkout": 3}  # to PostgreSQL
 JOB_CPU_RATIOS = {"create": 0.7, "pay": 0.7, "list": 1.7, "job of one caller": 2}  # to PostgreSQL
 JOB_COUNTS = {("list", "allocations"): 300, ("job of one caller", "view_updates"): 4}
 JOB_NODES_CPU_RATIOS = {5: 1.2}  # to three nodes
-JOB_MANY_NODES_RATIO = 1.8
+JOB_MANY_NODES_RATIOS = {False: 1.7, True: 2.1}  # by whether the business keys lie beside the user
+JOB_GROUPS_CPU_RATIOS = {(False, 3, 1): 1.8, (True, 3, 1): 1.4, (False, 9, 3): 1.35, (True, 9, 3): 1.35}  # also by Raft groups
+BASELINE_JOB_RATIO, BASELINE_IMPORT_RATIO = 1.1, 1.2
+LIST_SHARDS, WIDE_VIEW_UPDATES = 1, 2
 COMPACTED_RATIO = 0.7
 RESTARTS = 0.1
 BUILD_ORDERS, BUILD_RATIO = 5_000_000, 1.3
@@ -44,6 +49,17 @@ def add_ratio(results: Any, name: str, figure: str, pair: Sequence[Series], **bo
     """Adds a figure of the first series divided by that of the second. A failed call of either misses the goal."""
     ratio = pair[0].ratios(pair[1])[figure] if len(pair) == 2 else None
     results.goal(name, [] if ratio is None else [ratio], 2, "", failed=sum(one.failed for one in pair), **bounds)
+
+
+def add_cost_ratio(results: Any, name: str, ours: Series, theirs: Series, most: float) -> None:
+    """Adds the ratio of the median processor times."""
+    ratio = statistics.median(ours.costs) / statistics.median(theirs.costs)
+    results.goal(name, [ratio], 2, "", most=most, failed=ours.failed + theirs.failed)
+
+
+def add_budget(results: Any, store: Store) -> None:
+    budget = min(node["trivet_memory_budget_bytes"] for node in store.metrics())
+    results.goal(f"peak memory of a node within its budget: {store.name}", [highest_peak(store)], 0, " MiB", most=round(budget / 2**20))
 
 
 def add_put_ratios(calls: Any, cases: Sequence[Any]) -> None:

@@ -140,26 +140,22 @@ class Groups:
             goals.add_memory(self.results, "long", memory.of_nodes(store))
 
     def scale(self) -> None:
-        plan = scaling.Scaling(self.binary, self.rounds(3 * self.wanted.seconds), timeout=self.wanted.spread_seconds,
+        plan = scaling.Scaling(self.binary, self.rounds(3 * self.wanted.seconds), self.wanted.cores, self.wanted.spread_seconds,
                                keys=min(self.wanted.keys, scaling.KEYS))
         plan.check_machine(goals.MANY_NODES)
-        nodes = []
-        for workload, least in (("put", goals.MANY_NODES_RATIO), ("job", goals.JOB_MANY_NODES_RATIO)):
-            if workload not in self.wanted.scale_loads:
-                continue
-            pair = [self.scaled(plan, size, workload) for size in (goals.MANY_NODES, goals.FEW_NODES)]
-            name = f"{workload}s of {goals.MANY_NODES} nodes ÷ of {goals.FEW_NODES}, equal quotas, three times the callers"
-            goals.add_ratio(self.results, name, "rate", [one.series for one in pair], least=least)
-            nodes += [node for one in pair for node in one.memory]
-        goals.add_memory(self.results, "scale", nodes)
 
-    def scaled(self, plan: scaling.Scaling, size: int, workload: str) -> scaling.Scaled:
-        [one] = plan.measure(size, [workload])
+        pair = [self.scaled(plan, size) for size in (goals.MANY_NODES, goals.FEW_NODES)]
+        name = f"puts of {goals.MANY_NODES} nodes ÷ of {goals.FEW_NODES}, equal quotas, three times the callers"
+        goals.add_ratio(self.results, name, "rate", [one.series for one in pair], least=goals.MANY_NODES_RATIO)
+        goals.add_memory(self.results, "scale", [node for one in pair for node in one.memory])
+
+    def scaled(self, plan: scaling.Scaling, size: int) -> scaling.Scaled:
+        [one] = plan.measure(size, ["put"])
         self.add_rows([one.series])
-        if workload == "put" and one.leading < size:
+        if one.leading < size:
             raise TimeoutError(f"only {one.leading} of {size} nodes led a shard; raise --spread-seconds")
         self.results.notes.append(
-            f"scale, {workload}s: {one.leading} of {size} nodes led {one.shards} shards, after {one.transfers} transfers of "
+            f"scale: {one.leading} of {size} nodes led {one.shards} shards, after {one.transfers} transfers of "
             f"leadership by this script. The nodes used {one.quota_used:.0%} of their quotas."
             f"{'' if one.calm else ' Balancing had not ended; --spread-seconds gives it more time.'}")
         return one

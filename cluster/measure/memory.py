@@ -48,6 +48,11 @@ def configured_caches(store: Store, pid: int) -> int:
     return sum(map(int, sizes))
 
 
+def highest_peak(store: Store) -> float:
+    """The highest resident memory of any node since its start, in MiB."""
+    return max(process_field(pid, "status", "VmHWM") for pid in store.pids) / 1024
+
+
 def of_nodes(store: Store) -> list[Memory]:
     return [Memory(process_field(pid, "status", "VmHWM") / 1024, configured_caches(store, pid),
                    sum(metrics.get(f"trivet_storage_{cache}_bytes", 0) for cache in CACHES) / 2**20)
@@ -104,7 +109,7 @@ def main() -> None:
         # All shards now send full pages at once.
         views.create(store, TABLE, LATE_VIEW, VIEW_SHARDS)
         views.catch_up(store, {f"{TABLE}_{LATE_VIEW}": VIEW_SHARDS})
-        peak = max(node.peak for node in of_nodes(store))
+        peak = highest_peak(store)
 
     print(f"peak after the build of a third view: {peak:,.0f} MiB")
     if peak > options.budget * (1 + EXCESS_MAX):

@@ -1,6 +1,7 @@
 """Runs the order job on a Trivet cluster, with `trivet bench job`."""
 
 import collections
+import contextlib
 import dataclasses
 import decimal
 import json
@@ -9,7 +10,9 @@ import pathlib
 import subprocess
 import sys
 import tempfile
-from typing import Any
+import time
+from collections.abc import Iterator, Sequence
+from typing import Any, ClassVar
 
 from . import counters
 from .linked import wait_until
@@ -19,21 +22,33 @@ from .stores import DEADLINE, Store
 from .workloads import CALLERS, Sample, Workload
 
 OPERATIONS_MAX = 10_000_000  # of `trivet bench job`
+BESIDE_USER = "--keys-beside-user"
+UNCOUNTED = range(2**40, 2**40 + OPERATIONS_MAX)  # order numbers that no round reaches
 RESTARTS_MAX = 12  # a node compacts its data at eight new files
 
 
 def set_up(store: Store, shards: int) -> None:
     """Creates the tables of orders, and waits for their views and carriers."""
-    cluster = store.cluster
-    cluster.trivet("order", "setup", "--checkout", "--shards", str(shards), *DEADLINE)
-    wait_until("the views are READY", lambda: all(view["state"] == "READY" for view in cluster.trivet("view", "list")))
+    store.cluster.trivet("order", "setup", "--checkout", "--shards", str(shards), *DEADLINE)
     store.wait_for_carriers()
+    wait_for_views(store)
+
+
+def wait_for_views(store: Store) -> None:
+    """Waits until the views are ready, and also local if the orders have an owner."""
+    def are_local() -> bool:
+        table = store.cluster.trivet("table", "describe", SHIPPED_TABLE, *DEADLINE)
+        return not table.get("owner") or set(SHIPPED_VIEWS) <= set(table.get("local_views") or ())
+
+    wait_until("the views to be READY", lambda: all(view["state"] == "READY" for view in store.cluster.trivet("view", "list")))
+    wait_until("the views to be local", are_local)
 
 
 class OrderService(Shop):
-    def __init__(self, store: Store, users: int) -> None:
+    def __init__(self, store: Store, users: int, even_users: bool = False) -> None:
         super().__init__(store.name, users)
         self.store = store
+        self.even_users = even_users
         self.order_ids: dict[range, str] = {}  # of each round of creates
 
     def leaders(self) -> list[int]:
@@ -44,14 +59,17 @@ class OrderService(Shop):
 
         return wait_until("the orders have a leader", find)
 
-    def bench(self, call: str, numbers: range, callers: int, nodes: list[int], *arguments: str) -> Sample:
-        """Runs `trivet bench job` against these nodes. JOB_CLIENT names another binary for that."""
+    def command(self, call: str, numbers: range, callers: int, nodes: Sequence[int]) -> list[str]:
+        """A `trivet bench job` against these nodes. JOB_CLIENT names another binary for that."""
         cluster = self.store.cluster
         endpoints = cluster.environment["TRIVET_ENDPOINTS"].split(",")
-        command = [os.environ.get("JOB_CLIENT") or cluster.binary, "bench", "job", "-o", "json", *arguments,
-                   f"--first={numbers.start}", f"--ops={len(numbers)}", f"--users={self.users}", f"--concurrency={callers}",
-                   "--endpoints", ",".join(endpoints[node - 1] for node in nodes), *(() if call == "job" else ("--only", call))]
-        report = json.loads(subprocess.check_output(command, text=True))
+        return [os.environ.get("JOB_CLIENT") or cluster.binary, "bench", "job", "-o", "json",
+                *(["--even-users"] if self.even_users else []),
+                f"--first={numbers.start}", f"--ops={len(numbers)}", f"--users={self.users}", f"--concurrency={callers}",
+                "--endpoints", ",".join(endpoints[node - 1] for node in nodes), *(() if call == "job" else ("--only", call))]
+
+    def bench(self, call: str, numbers: range, callers: int, nodes: Sequence[int], *arguments: str) -> Sample:
+        report = json.loads(subprocess.check_output([*self.command(call, numbers, callers, nodes), *arguments], text=True))
 
         if call in ("list", "job") and report["listed_orders"] != LIST_ORDERS * report["ops"]:
             sys.exit(f"{report['ops']} lists of {self.name} had only {report['listed_orders']} orders")
@@ -61,6 +79,28 @@ class OrderService(Shop):
         return Sample(report["ops"], report["seconds"], sum(report["errors"].values()), latency["p50_us"] / 1e3,
                       latency["p99_us"] / 1e3, catch_up_seconds=report["catch_up_s"],
                       counts={"client_us": report["client_cpu_s"] * 1e6})
+
+    def fill_lists(self, callers: int = CALLERS, *arguments: str) -> None:
+        self.bench("create", range(LIST_ORDERS * self.users), callers, self.leaders(), *DEADLINE, *arguments)
+
+    @contextlib.contextmanager
+    def saturated(self, callers: int) -> Iterator[subprocess.Popen[bytes]]:
+        """Runs jobs without a gap during the block. They give no report, so the expected totals are read afterwards."""
+        command = [*self.command("job", UNCOUNTED, callers, self.store.cluster.nodes), *DEADLINE]
+        with subprocess.Popen(command, stdout=subprocess.DEVNULL) as load:
+            try:
+                yield load
+                if load.poll() is not None:
+                    sys.exit(f"the jobs on {self.name} have ended with exit code {load.returncode}")
+            finally:
+                load.kill()
+
+        def are_totals_stable() -> bool:
+            self.expected = self.totals()
+            time.sleep(1)
+            return self.totals() == self.expected
+
+        wait_until("the last jobs to end", are_totals_stable)
 
     def measure(self, call: str, numbers: range, callers: int) -> dict[int, Sample]:
         leader = self.leaders()[:1]
@@ -84,8 +124,9 @@ class OrderService(Shop):
 
     def totals(self) -> Totals:
         users = self.values("user_stats")
+        has_stock = any(table["name"] == "product_stock" for table in self.store.cluster.trivet("table", "list", *DEADLINE))
         return Totals(sum(user["orders"] for user in users), int(100 * sum(user["spent"] for user in users)),
-                      sum(self.values("product_stock")))
+                      sum(self.values("product_stock")) if has_stock else 0)
 
     def disk_bytes(self) -> tuple[float, float]:
         """No command compacts a node. But each restart writes the memtable to a file, and enough files start a compaction."""
@@ -116,23 +157,24 @@ class OrderService(Shop):
 
 @dataclasses.dataclass(frozen=True)
 class Jobs(Workload):
-    """The order job for a given time, with callers at all nodes. `keys` is the number of users."""
+    """The order job for a given time. `keys` is the number of users."""
 
-    table: str = dataclasses.field(default=SHIPPED_TABLE, kw_only=True)
-    services: dict[Store, OrderService] = dataclasses.field(default_factory=dict)
+    DEFERRED_SECONDS: ClassVar = 0.2  # a run itself waits for the views, so only followers still have work
 
-    def tables(self) -> list[str]:
-        return [self.table, *SHIPPED_VIEWS]
+    service: OrderService
+    beside_user: bool = False
+    leaders: list[int] = dataclasses.field(default_factory=list, init=False)
 
     def create(self, store: Store) -> None:
         set_up(store, self.shards)
-        self.services[store] = OrderService(store, self.keys)
 
     def fill(self, store: Store) -> None:
-        service = self.services[store]
-        service.bench("create", range(LIST_ORDERS * self.keys), CALLERS, service.leaders(), *DEADLINE)
+        self.service.fill_lists()
+
+    def before_round(self) -> None:
+        self.leaders[:] = self.service.leaders()
 
     def run(self, store: Store, seconds: float) -> Sample:
-        service = self.services[store]
-        numbers = range(service.expected.orders, service.expected.orders + OPERATIONS_MAX)
-        return service.bench("job", numbers, self.callers, list(store.cluster.nodes), f"--time={seconds * 1e3:.0f}ms", *DEADLINE)
+        first = self.service.expected.orders
+        return self.service.bench("job", range(first, first + OPERATIONS_MAX), self.callers, self.leaders,
+                                  f"--time={seconds * 1e3:.0f}ms", *DEADLINE, *([BESIDE_USER] if self.beside_user else []))

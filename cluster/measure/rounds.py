@@ -33,6 +33,11 @@ class Series:
         return statistics.median(self.rates)
 
     @property
+    def costs(self) -> list[float]:
+        """The processor time of an operation in each round, in µs."""
+        return [one.counts["cpu_us"] / (one.operations + one.late) for one in self.samples]
+
+    @property
     def failed(self) -> int:
         return sum(sample.failed for sample in self.samples + self.extra)
 
@@ -83,16 +88,18 @@ class Rounds:
     count: int
     seconds: float
     json: str | None  # the file that keeps every round
+    deferred_seconds: float = DEFERRED_SECONDS
 
     def sample(self, series: Series, *, traced: bool, rest: bool = True) -> Sample:
         """Runs one round. With `rest`, its counts include the background work that follows it."""
         workload, store = series.workload, series.store
+        workload.before_round()
         with counters.counting(store, traced) as counts:
             sample = workload.run(store, self.seconds)
             if rest:
-                time.sleep(DEFERRED_SECONDS if workload.writes else 0)
+                time.sleep(self.deferred_seconds if workload.writes else 0)
                 counters.settle(store)
-        sample.counts = counts
+        sample.counts |= counts
         helpers.keep(self.json, {"workload": workload.name, "target": store.name, "keys": workload.keys,
                                  "clients": workload.callers, "traced": traced, **dataclasses.asdict(sample)})
         if not sample.operations:
@@ -100,11 +107,11 @@ class Rounds:
         progress(f"{workload.name}, {store.name}: {sample.rate:,.0f}/s")
         return sample
 
-    def alternate(self, series: Sequence[Series], *, traced: bool) -> None:
+    def alternate(self, series: Sequence[Series], *, traced: bool, rest: bool = True) -> None:
         """Reverses the order in each round, so that a drift of the machine's speed favours no series."""
         for turn in range(self.count):
             for one in reversed(series) if turn % 2 else series:
-                one.samples.append(self.sample(one, traced=traced))
+                one.samples.append(self.sample(one, traced=traced, rest=rest))
 
     def measure(self, series: Sequence[Series]) -> None:
         """Counts system calls in an extra round, because tracing would slow different stores by different amounts."""

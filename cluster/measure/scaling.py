@@ -9,7 +9,6 @@ from collections.abc import Collection
 from typing import Any
 
 from . import memory, orders, stores, views
-from .order_service import Jobs
 from .rounds import Rounds, Series, prepare
 from .tables import progress
 from .workloads import Calls, Workload
@@ -20,7 +19,6 @@ CORES, SECONDS, TIMEOUT, KEYS = 0.15, 10, 180, 20_000
 # The callers are given for three nodes, and grow with the cluster. Otherwise more nodes would get smaller batches.
 CALLERS = 1024  # enough to saturate every node, although throttling delays each call
 ORDER_CALLERS = 256  # more would overload the nodes, and calls would wait for many seconds
-JOB_CALLERS, JOB_USERS = 64, 256
 STATUS_ATTEMPTS = 5  # a saturated node may not answer in time
 SHARDS_PER_NODE = 2
 CALM_SECONDS = 25  # a shard that has left a carrier joins the next one after 20 s
@@ -93,7 +91,7 @@ class Scaling:
         available = MACHINE_SHARE_MAX * len(os.sched_getaffinity(0))
         if nodes * self.cores > available:
             sys.exit(f"{nodes} nodes need {nodes * self.cores:g} cores, but the client leaves {available:g}; "
-                     "run cluster/scale with a lower --cores")
+                     "choose a lower --cores")
 
     def workloads(self, nodes: int) -> dict[str, Workload]:
         shards = SHARDS_PER_NODE * nodes
@@ -103,7 +101,6 @@ class Scaling:
             "get": Calls("get", self.keys, "read", callers=callers, shards=shards, slow_calls=True),
             "order": orders.Orders("new order, four rekeyed views", orders.NEW_KEYS, views.FOUR_REKEYED, nodes,
                                    table="rekeyed", callers=ORDER_CALLERS * nodes // 3, shards=shards),
-            "job": Jobs("job", JOB_USERS, callers=JOB_CALLERS * nodes // 3, shards=nodes),
         }
 
     def spread(self, series: Series) -> bool:
@@ -148,12 +145,9 @@ class Scaling:
             for one in series:
                 if store.first_time("spread", one.workload.table):
                     calm = self.spread(one)
-                    # A transfer would take a table of orders from its carrier, and force two phases on the job.
-                    transfers = 0 if isinstance(one.workload, Jobs) else use_all_nodes(one)
+                    transfers = use_all_nodes(one)
                 results.append(self.measure_placed(one, calm, transfers))
             lift_quotas(store)
             for one in series:
                 views.verify(store, one.workload.tables()[1:])
-                if isinstance(one.workload, Jobs):
-                    one.workload.services[store].check_totals()
             return results

@@ -59,6 +59,11 @@ class Store:
             sys.exit(problem)
 
 
+def settings(*assignments: str) -> list[str]:
+    """The arguments of `trivet serve` for these settings."""
+    return [word for assignment in assignments for word in ("--set", assignment)]
+
+
 def of_cluster(name: str, cluster: Any) -> Store:
     command = (cluster.binary, "bench", "--endpoints", cluster.environment["TRIVET_ENDPOINTS"])
     return Store(name, command, cluster.pids(), cluster)

@@ -69,6 +69,10 @@ class Workload(abc.ABC):
     def fill(self, store: Store) -> None:
         """Writes the rows that a round expects."""
 
+    def before_round(self) -> None:
+        """Makes the calls that a round needs, but that must not add to its counts."""
+        return
+
     @abc.abstractmethod
     def run(self, store: Store, seconds: float) -> Sample:
         """Runs one round."""
