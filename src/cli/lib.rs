@@ -35,6 +35,7 @@ pub mod import;
 mod lease;
 mod link;
 mod loads;
+mod locality;
 mod lookup;
 mod merge;
 mod mirror;

@@ -3,17 +3,20 @@
 use std::time::Duration;
 
 use clap::Subcommand;
+use clap::builder::NonEmptyStringValueParser;
 use trivet_base::types::{MirrorRole, Partitioning, is_mirrored};
 use trivet_client::Client;
-use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable, TableChange};
+use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable, TableDetails};
+use trivet_wire::proto::v1::{AlterTableRequest, CreateTableRequest, Locality};
 
 use super::edit::{Ttl, parse_ttl};
 use super::loads::{self, SortBy};
-use super::render;
 use super::view::serving::{ServingView, ttl_warnings};
+use super::{locality, render};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::replicas::hide_expected_shortage;
+use crate::common::wait::{WaitArgs, describe_wait};
 use crate::common::{pair, text, time};
 
 /// Creates, lists, describes, alters, renames, truncates and drops tables.
@@ -33,9 +36,9 @@ pub enum Verb {
 /// A hash table spreads its keys over all shards but keeps keys with the same {tag} together. A range table keeps its
 /// keys in order; it starts with one shard, or with the shards that --split defines.
 #[derive(Clone, Debug, clap::Args)]
-#[command(group = clap::ArgGroup::new("kind").required(true))]
+#[command(group = clap::ArgGroup::new("layout").args(["hash", "range", "beside", "owner"]).required(true).multiple(true))]
 #[command(
-    after_help = "Examples:\n  trivet table create orders --hash --shards 8\n  trivet table create names --range --split g --split p\n  trivet table create events --range --group-delimiter / --history 7d\n  trivet table create prices --hash --read-replicas 1 --read-replica-zone east"
+    after_help = "Examples:\n  trivet table create orders --hash --shards 8\n  trivet table create names --range --split g --split p\n  trivet table create events --range --group-delimiter / --history 7d\n  trivet table create prices --hash --read-replicas 1 --read-replica-zone east\n  trivet table create tickets --beside customers --owner customer_id"
 )]
 pub struct Create {
     /// Name of the new table
@@ -50,11 +53,11 @@ pub struct Create {
     #[arg(long, value_name = "N", conflicts_with = "range", value_parser = clap::value_parser!(u32).range(1..))]
     shards: Option<u32>,
     /// Range tables: start a new shard at this key; may be repeated
-    #[arg(long, value_name = "KEY", conflicts_with = "hash")]
+    #[arg(long, value_name = "KEY", conflicts_with_all = ["hash", "beside", "owner"])]
     split: Vec<String>,
     /// Range tables: keys that are equal up to this delimiter form a group; a group supports atomic batches and is
     /// never split
-    #[arg(long, value_name = "TEXT", conflicts_with = "hash")]
+    #[arg(long, value_name = "TEXT", conflicts_with_all = ["hash", "beside", "owner"])]
     group_delimiter: Option<String>,
     /// Voters per shard [default: 3; in a smaller cluster one per node, and more are added when nodes join]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
@@ -71,6 +74,13 @@ pub struct Create {
     /// Default time to live of the puts and new counters that name none [default: never]
     #[arg(long, value_name = "DURATION|never", value_parser = parse_ttl)]
     ttl: Option<Ttl>,
+    /// Join the family of this hash table, with its replication: keys with equal tags stay on the same nodes;
+    /// implies --hash
+    #[arg(long, value_name = "TABLE", value_parser = NonEmptyStringValueParser::new())]
+    beside: Option<String>,
+    /// The field that names the owner of a document; views that are partitioned by it become local; implies --hash
+    #[arg(long, value_name = "PATH", value_parser = NonEmptyStringValueParser::new())]
+    owner: Option<String>,
     /// The --split keys are given as hex digits
     #[arg(long)]
     hex: bool,
@@ -91,7 +101,7 @@ pub struct List {
     sort: Option<SortBy>,
 }
 
-/// Shows a table and its shards.
+/// Shows a table with its family, its owner, its local views and its shards.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet table describe orders")]
 pub struct Describe {
@@ -101,11 +111,14 @@ pub struct Describe {
 
 /// Changes the settings of a table or view while it serves.
 ///
-/// Replicas are added or removed one at a time; `trivet cluster balance` shows the steps.
+/// Replicas are added or removed one at a time; `trivet cluster balance` shows the steps. After --owner or
+/// --no-owner, the command waits until all shards follow the change, and exits with 5 if that takes too long.
+/// docs/build/locality.md explains families and owners.
 #[derive(Clone, Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("setting").required(true).multiple(true))]
+#[command(mut_arg("wait", describe_wait("How long to wait for a change of the owner", Some("1m"))))]
 #[command(
-    after_help = "Examples:\n  trivet table alter orders --history 7d\n  trivet table alter orders --replication 5 --dry-run\n  trivet table alter prices --read-replicas 1 --read-replica-zone east"
+    after_help = "Examples:\n  trivet table alter orders --history 7d\n  trivet table alter orders --replication 5 --dry-run\n  trivet table alter prices --read-replicas 1 --read-replica-zone east\n  trivet table alter orders --owner user_id\n  trivet table alter carts --beside users"
 )]
 pub struct Alter {
     /// Name of the table or view
@@ -125,6 +138,20 @@ pub struct Alter {
     /// Place new read replicas on nodes of this zone if possible; an empty name means any zone
     #[arg(long, value_name = "ZONE", group = "setting")]
     read_replica_zone: Option<String>,
+    /// Join the family of this hash table: keys with equal tags stay on the same nodes
+    #[arg(long, value_name = "TABLE", group = "setting", value_parser = NonEmptyStringValueParser::new())]
+    beside: Option<String>,
+    /// Leave the family
+    #[arg(long, group = "setting", conflicts_with = "beside")]
+    no_family: bool,
+    /// The field that names the owner of a document; views that are partitioned by it become local
+    #[arg(long, value_name = "PATH", group = "setting", value_parser = NonEmptyStringValueParser::new())]
+    owner: Option<String>,
+    /// Remove the owner; all views become global
+    #[arg(long, group = "setting", conflicts_with = "owner")]
+    no_owner: bool,
+    #[command(flatten)]
+    wait: WaitArgs,
     /// Check whether the change is possible; change nothing
     #[arg(long)]
     dry_run: bool,
@@ -184,12 +211,12 @@ pub struct Drop {
 impl Create {
     fn table(&self) -> Result<NewTable, String> {
         let history_ms = self.history.map_or(HISTORY_MS_DEFAULT, |history| history.as_millis() as u64);
-        let base = if self.hash {
-            NewTable::hash(&self.name, self.shards.unwrap_or(0))
-        } else {
+        let base = if self.range {
             let points = self.split.iter().map(|key| text::argument(key, self.hex)).collect::<Result<_, _>>()?;
             let partitioning = Partitioning::Range { group_delimiter: self.group_delimiter.clone() };
             NewTable { partitioning, ..NewTable::range(&self.name, points) }
+        } else {
+            NewTable::hash(&self.name, self.shards.unwrap_or(0))
         };
 
         Ok(NewTable {
@@ -201,6 +228,27 @@ impl Create {
             ..base
         })
     }
+}
+
+impl Alter {
+    fn request(self) -> AlterTableRequest {
+        AlterTableRequest {
+            name: self.name,
+            replication: self.replication.unwrap_or(0),
+            history_ms: self.history.map(millis),
+            default_ttl_ms: self.ttl.map(|Ttl(ttl)| ttl.map_or(0, millis)),
+            read_replicas: self.read_replicas,
+            read_replica_zone: self.read_replica_zone,
+            beside: self.beside.or(self.no_family.then(String::new)),
+            owner: self.owner.or(self.no_owner.then(String::new)),
+            dry_run: self.dry_run,
+            ..AlterTableRequest::default()
+        }
+    }
+}
+
+fn millis(duration: Duration) -> u64 {
+    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }
 
 /// Runs a `table` subcommand.
@@ -218,30 +266,17 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         }
         Verb::Describe(args) => {
             let client = global.connect().await?;
-            let mut details = client.admin().table(&args.name).await?;
-            if global.json() {
-                say!("{}", render::table_json(&details));
-            } else {
-                hide_expected_shortage(&client, &mut details.table).await;
-                say_text!("{}", render::table(&details));
-            }
+            let details = client.admin().table(&args.name).await?;
+            let locality = client.admin().locality(&args.name).await?;
+            show("", details, Some(&locality), &client, global).await?;
         }
         Verb::Alter(args) => {
-            let history_ms = args.history.map(|history| u64::try_from(history.as_millis()).unwrap_or(u64::MAX));
-            let change = TableChange {
-                table: args.name,
-                new_name: None,
-                replication: args.replication,
-                history_ms,
-                read_replicas: args.read_replicas,
-                read_replica_zone: args.read_replica_zone,
-                dry_run: args.dry_run,
-            };
-            alter(&global.connect().await?, change, args.ttl, global).await?;
+            let wait = args.wait.limit_or_zero();
+            alter(&global.connect().await?, &args.request(), wait, global).await?;
         }
-        Verb::Rename(Rename { name: table, new_name, dry_run }) => {
+        Verb::Rename(Rename { name, new_name, dry_run }) => {
             let new_name = Some(new_name);
-            rename(TableChange { table, new_name, dry_run, ..TableChange::default() }, global).await?;
+            rename(&AlterTableRequest { name, new_name, dry_run, ..AlterTableRequest::default() }, global).await?;
         }
         Verb::Truncate(args) => truncate(args, global).await?,
         Verb::Drop(args) => drop(args, global).await?,
@@ -252,13 +287,38 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
 async fn create(args: Create, global: &Global) -> Ended<()> {
     let new = args.table().map_err(Stop::usage)?;
     let client = global.connect().await?;
-    let mut details = client.admin().create_table_with_ttl(new, args.ttl.and_then(|ttl| ttl.0)).await?;
+    let default_ttl_ms = args.ttl.and_then(|ttl| ttl.0).map(millis);
+    let request = CreateTableRequest { default_ttl_ms, beside: args.beside, owner: args.owner, ..new.encode() };
+    let details = client.admin().create_table_from(&request).await?;
+    if args.dry_run {
+        return show("would create (--dry-run; nothing done) ", details, None, &client, global).await;
+    }
+
+    // The table exists, so a failure to describe it must not fail the command.
+    let has_locality = request.beside.is_some() || request.owner.is_some();
+    let locality = if has_locality { client.admin().locality(&request.name).await.ok() } else { None };
+    show("created ", details, locality.as_ref(), &client, global).await
+}
+
+/// Prints a table or view after a label.
+async fn show(
+    label: &str,
+    mut details: TableDetails,
+    locality: Option<&Locality>,
+    client: &Client,
+    global: &Global,
+) -> Ended<()> {
     if global.json() {
-        say!("{}", render::table_json(&details));
+        let mut output = render::table_json(&details);
+        if let Some(locality) = locality {
+            locality::add_json(&mut output, locality);
+        }
+        say!("{output}");
     } else {
-        hide_expected_shortage(&client, &mut details.table).await;
-        let label = if args.dry_run { "would create (--dry-run; nothing done)" } else { "created" };
-        say_text!("{label} {}", render::table(&details));
+        hide_expected_shortage(client, &mut details.table).await;
+        let lines = if details.table.view.is_some() { locality::view_line } else { locality::table_lines };
+        let lines = locality.map(lines).unwrap_or_default();
+        say_text!("{label}{}", locality::below_heading(&render::table(&details), &lines));
     }
     Ok(())
 }
@@ -321,15 +381,15 @@ async fn note_mirror(client: &Client, table: &str) {
 }
 
 /// Renames a table, and names the views that stay with it and the rules that do not.
-async fn rename(change: TableChange, global: &Global) -> Ended<()> {
+async fn rename(change: &AlterTableRequest, global: &Global) -> Ended<()> {
     let client = global.connect().await?;
-    let old = change.table.clone();
+    let old = change.name.clone();
     let views = client.admin().views().await?;
     let derived = views.iter().filter(|view| view.sources.contains(&old));
     let derived: Vec<&str> = derived.map(|view| view.table.table.name.as_str()).collect();
 
     let new = change.new_name.clone().unwrap_or_default();
-    alter(&client, change, None, global).await?;
+    alter(&client, change, Duration::ZERO, global).await?;
 
     // The rename has succeeded, even if the caller may not list the rules or the cluster's release has none.
     let mut rules = client.admin().rules().await.map(|set| set.rules).unwrap_or_default();
@@ -348,23 +408,50 @@ async fn rename(change: TableChange, global: &Global) -> Ended<()> {
     Ok(())
 }
 
-async fn alter(client: &Client, change: TableChange, ttl: Option<Ttl>, global: &Global) -> Ended<()> {
-    if matches!(ttl, Some(Ttl(Some(_)))) {
+/// Alters a table. After a change of the owner, waits up to `wait` until the shards follow it.
+async fn alter(client: &Client, change: &AlterTableRequest, wait: Duration, global: &Global) -> Ended<()> {
+    let name = &change.name;
+    if change.default_ttl_ms() > 0 {
         let views = ServingView::list(client).await?;
-        ttl_warnings(&change.table, views).iter().for_each(|warning| eprintln!("warning: {warning}"));
+        ttl_warnings(name, views).iter().for_each(|warning| eprintln!("warning: {warning}"));
     }
 
-    let dry_run = change.dry_run;
-    let mut details = match ttl {
-        Some(Ttl(ttl)) => client.admin().alter_table_with_ttl(change, ttl).await?,
-        None => client.admin().alter_table(change).await?,
-    };
-    if global.json() {
-        say!("{}", render::table_json(&details));
-    } else {
-        hide_expected_shortage(client, &mut details.table).await;
-        let label = if dry_run { "would alter (--dry-run; nothing done)" } else { "altered" };
-        say_text!("{label} {}", render::table(&details));
+    let details = client.admin().alter_table_from(change).await?;
+    if change.beside.is_none() && (change.replication > 0 || change.read_replicas.is_some()) {
+        note_family(client, name).await;
     }
-    Ok(())
+    if change.dry_run || (change.beside.is_none() && change.owner.is_none()) {
+        let label = if change.dry_run { "would alter (--dry-run; nothing done) " } else { "altered " };
+        return show(label, details, None, client, global).await;
+    }
+
+    let wait = if change.owner.is_some() { wait } else { Duration::ZERO };
+    let locality = locality::wait_until_settled(&client.admin(), name, wait).await;
+    let locality =
+        locality.map_err(|error| Stop::from(error).about("the change is stored, but its effect is unknown"))?;
+    show("altered ", details, Some(&locality), client, global).await?;
+    if let Some(warning) = locality::warning(name, &locality).filter(|_| change.owner.is_some()) {
+        eprintln!("warning: {warning}");
+    }
+
+    if locality.settled || wait.is_zero() {
+        return Ok(());
+    }
+    let message = format!(
+        "the change is stored, and takes effect once all shards of {name} and its views serve: see `trivet cluster \
+         status` and `trivet table describe {name}`"
+    );
+    Err(Stop { exit: Exit::Unhealthy, message })
+}
+
+/// Says that the other tables of a family need the same replicas. They change one by one, so this is no refusal.
+async fn note_family(client: &Client, table: &str) {
+    let mut others = client.admin().locality(table).await.unwrap_or_default().family;
+    others.retain(|name| name != table);
+    if !others.is_empty() {
+        eprintln!(
+            "note: {table} stays beside these tables only if they have the same replication: {}",
+            others.join(", ")
+        );
+    }
 }

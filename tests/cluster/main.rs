@@ -56,6 +56,7 @@ mod limits;
 mod link_nodes;
 mod links;
 mod load;
+mod locality;
 mod long;
 mod lookups;
 mod memory_budget;

@@ -55,6 +55,7 @@ mod config;
 mod dialogue;
 mod flags;
 mod levels;
+mod locality;
 mod messages;
 mod mirror;
 mod order_placement;

@@ -2,7 +2,7 @@
 
 use serde_json::{Map, Value, json};
 use trivet_backup::is_leftover;
-use trivet_base::types::{QUEUE_TABLE_PREFIX, Result};
+use trivet_base::types::{DeclaredLocalities, QUEUE_TABLE_PREFIX, Result};
 use trivet_client::Admin;
 use trivet_wire::admin::{SHARDS_MAX, rule_definition};
 use trivet_wire::proto::v1::{CatalogObject, ObjectKind};
@@ -30,7 +30,7 @@ pub async fn complete_timed_switches(objects: &mut [CatalogObject], admin: &Admi
 }
 
 /// A file with these objects, except the tables that the cluster, queues and restores create by themselves.
-pub fn file(objects: &[CatalogObject]) -> String {
+pub fn file(objects: &[CatalogObject], localities: &DeclaredLocalities) -> String {
     let mut text = String::new();
     for object in objects {
         let kind = object.kind();
@@ -51,6 +51,14 @@ pub fn file(objects: &[CatalogObject]) -> String {
                 fields.insert("shards".into(), object.shards.min(SHARDS_MAX).into());
             }
             _ => {}
+        }
+
+        if let Some(locality) = localities.get(name).filter(|_| kind == ObjectKind::Table) {
+            let is_exported =
+                |name: &&String| !(is_internal(name) || is_leftover(name) || name.starts_with(QUEUE_TABLE_PREFIX));
+            let first = locality.family.iter().find(is_exported).filter(|first| *first != name);
+            fields.extend(first.map(|first| ("beside".to_owned(), json!(first))));
+            fields.extend(locality.owner.as_ref().map(|owner| ("owner".to_owned(), json!(owner))));
         }
 
         text += &format!("\n[{}s.{}]\n", kind.noun(), toml_key(name));

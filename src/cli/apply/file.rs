@@ -11,9 +11,9 @@ use serde_json::{Map, Value};
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 use trivet_base::access::{Grant, Policy, PolicyChange, Right};
-use trivet_base::catalog::change::{REPLICATION_DEFAULT, REPLICATION_MAX, SYSTEM_TABLE};
+use trivet_base::catalog::change::{LocalityChange, REPLICATION_DEFAULT, REPLICATION_MAX, SYSTEM_TABLE};
 use trivet_base::types::{Error, Limits, Link, Result, Rule, check_table_name};
-use trivet_projection::Definition;
+use trivet_projection::{Definition, OwnerPath};
 use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable};
 use trivet_wire::proto::v1;
 
@@ -45,6 +45,8 @@ pub struct ApplyFile {
 pub struct DeclaredTable {
     pub new: NewTable,
     pub ttl_ms: Option<u64>,
+    /// A field that the file omits stays as it is, so a file from before owners removes none.
+    pub locality: LocalityChange,
 }
 
 pub struct DeclaredView {
@@ -102,6 +104,8 @@ struct TableFields {
     ttl: Option<String>,
     read_replicas: u32,
     read_replica_zone: Option<String>,
+    beside: Option<String>,
+    owner: Option<String>,
 }
 
 #[derive(Default, Deserialize)]
@@ -275,10 +279,14 @@ fn table(name: &str, fields: TableFields) -> Result<DeclaredTable> {
         ..Default::default()
     };
 
+    let locality = LocalityChange { beside: fields.beside, owner: fields.owner, is_copy: false };
+    locality.new_owner().map(OwnerPath::parse).transpose()?;
+
     let ttl = parse_ttl(fields.ttl.as_deref().unwrap_or("never")).map_err(Error::invalid)?;
     Ok(DeclaredTable {
         new: NewTable::decode(request, &Limits::default())?,
         ttl_ms: ttl.0.map(|ttl| ttl.as_millis() as u64),
+        locality,
     })
 }
 

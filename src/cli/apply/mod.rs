@@ -9,6 +9,7 @@ mod exact;
 mod export;
 mod file;
 mod links;
+mod locality;
 mod pending;
 mod plan;
 mod rehearsal;
@@ -193,6 +194,7 @@ async fn make_plan<'a>(
     tables::tables(&mut plan)?;
     tables::warn_of_zones(&mut plan, &admin).await?;
     tables::views(&mut plan, client).await?;
+    locality::localities(&mut plan, &admin).await?;
     links::creations(&mut plan)?;
     let unread = rows::rows(&mut plan, client, global).await?;
     tables::prune_views(&mut plan);
@@ -246,7 +248,7 @@ async fn print_export(global: &Global) -> Ended {
     }
 
     export::complete_timed_switches(&mut list.objects, &admin).await?;
-    say_text!("{}", export::file(&list.objects));
+    say_text!("{}", export::file(&list.objects, &admin.declared_localities().await?));
     Ok(Exit::Ok)
 }
 

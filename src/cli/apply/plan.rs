@@ -33,6 +33,8 @@ pub struct ApplyStep {
     pub costs: Vec<String>,
     /// Whether the step removes something, and so needs `--yes`.
     pub destroys: bool,
+    /// The old and the new fields, if the step changes some that the definition of its object lacks.
+    pub shown: Option<[Value; 2]>,
 }
 
 impl ApplyStep {
@@ -166,7 +168,7 @@ impl<'a> ApplyPlan<'a> {
     /// Adds a step without recording its effect on the objects.
     pub fn push(&mut self, action: StepAction) -> &mut ApplyStep {
         let index = self.steps.len();
-        self.steps.push(ApplyStep { action, costs: Vec::new(), destroys: false });
+        self.steps.push(ApplyStep { action, costs: Vec::new(), destroys: false, shown: None });
         &mut self.steps[index]
     }
 

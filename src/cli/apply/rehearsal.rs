@@ -53,6 +53,12 @@ pub async fn rehearse(steps: &[ApplyStep], client: &Client) -> Ended<()> {
                 request.dry_run = true;
                 prepared.push(request.name.clone());
             }
+            // The plan has checked these against the results of the earlier steps.
+            Some(Request::AlterTable(request))
+                if step.shown.is_some() && needs_earlier_step(steps, &expected, request) =>
+            {
+                continue;
+            }
             Some(Request::AlterTable(request)) => {
                 request.dry_run = true;
                 if request.default_ttl_ms == Some(0) {
@@ -80,6 +86,28 @@ pub async fn rehearse(steps: &[ApplyStep], client: &Client) -> Ended<()> {
         }
     }
     Ok(())
+}
+
+/// Whether another step may make a change of locality valid: it creates or alters one of the tables, or creates a view
+/// that is partitioned by the new owner.
+fn needs_earlier_step(steps: &[ApplyStep], tables: &[v1::ExpectedObject], request: &v1::AlterTableRequest) -> bool {
+    let mut changed = steps
+        .iter()
+        .filter_map(ApplyStep::catalog_change)
+        .flat_map(|step| &step.expected)
+        .filter(|it| it.before != it.after);
+    changed.any(|object| match object.kind() {
+        ObjectKind::Table => {
+            (object.before.is_empty() || request.beside.is_some())
+                && tables.iter().any(|table| table.name == object.name)
+        }
+        ObjectKind::View => {
+            let view: Value = serde_json::from_str(&object.after).unwrap_or_default();
+            let source = &view["sources"][0];
+            source["table"] == request.name && source["partition_by"] == request.owner()
+        }
+        _ => false,
+    })
 }
 
 /// The calls that can need approval.

@@ -77,10 +77,11 @@ fn require_for_catalog(rights: &CallerRights, step: &v1::Step) -> Result<()> {
         return require_for_link(rights, &request.link()?);
     }
 
-    // The first object is the subject of the step. Further tables are the sources of a view.
+    // The first object is the subject of the step. Further tables are the sources of a view, or a new family.
+    let has_sources = matches!(step.request, Some(Request::CreateView(_)));
     step.expected.iter().enumerate().try_for_each(|(index, object)| {
         rights.require(match object.kind() {
-            ObjectKind::Table if index > 0 => Need::Table(Right::Read, &object.name, Keys::ALL),
+            ObjectKind::Table if index > 0 && has_sources => Need::Table(Right::Read, &object.name, Keys::ALL),
             ObjectKind::Table | ObjectKind::View => Need::Table(Right::Schema, &object.name, Keys::ALL),
             ObjectKind::Role => Need::Cluster(Right::Users),
             ObjectKind::Setting | ObjectKind::Link | ObjectKind::Rule | ObjectKind::Unspecified => {

@@ -47,17 +47,17 @@ fn changes(step: &ApplyStep) -> Vec<ObjectChange> {
             let action = if old.is_some() { "change" } else { "create" };
             vec![ObjectChange { action, kind: "row", name: format!("{table} {key}"), before, after: field(value) }]
         }
-        StepAction::Catalog(step) => {
+        StepAction::Catalog(change) => {
             // The first object is the subject of the step. Other unchanged ones are the tables that it needs.
-            let changed = step.expected.iter().enumerate().filter(|(index, it)| *index == 0 || it.before != it.after);
+            let changed = change.expected.iter().enumerate().filter(|(index, it)| *index == 0 || it.before != it.after);
             let changes = changed.map(|(_, object)| {
                 let action = match (object.before.as_str(), object.after.as_str()) {
                     ("", _) => "create",
                     (_, "") => "drop",
                     _ => "change",
                 };
-                let [before, after] =
-                    [&object.before, &object.after].map(|it| Value::from(fields(object.kind(), it)).into());
+                let defined = [&object.before, &object.after].map(|it| Value::from(fields(object.kind(), it)));
+                let [before, after] = step.shown.clone().unwrap_or(defined).map(Into::into);
                 ObjectChange { action, kind: object.kind().noun(), name: object.name.clone(), before, after }
             });
             changes.collect()

@@ -20,7 +20,7 @@ use crate::view::serving::{ServingView, read_definition, ttl_warnings};
 
 /// Creates and alters tables.
 pub fn tables(plan: &mut ApplyPlan<'_>) -> Ended<()> {
-    for (place, DeclaredTable { new, ttl_ms }) in &plan.file.tables {
+    for (place, DeclaredTable { new, ttl_ms, .. }) in &plan.file.tables {
         let name = &new.name;
         let desired = table_definition(new, *ttl_ms);
         let voters = new.replication.unwrap_or(REPLICATION_DEFAULT);

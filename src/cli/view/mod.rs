@@ -24,6 +24,7 @@ use self::warnings::PrintedWarnings;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::replicas::hide_expected_shortage;
+use crate::locality;
 use crate::render::{self, PauseAction};
 
 /// Creates, lists, describes, verifies, rebuilds, pauses, resumes and drops views.
@@ -115,11 +116,14 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Describe(args) => {
             let client = global.connect().await?;
             let mut view = client.admin().view(&args.name).await?;
+            let locality = client.admin().locality(&args.name).await?;
             if global.json() {
-                say!("{}", render::view_json(&view));
+                let mut output = render::view_json(&view);
+                output["local"] = (!locality.local_views.is_empty()).into();
+                say!("{output}");
             } else {
                 hide_expected_shortage(&client, &mut view.table.table).await;
-                say_text!("{}", render::view(&view));
+                say_text!("{}", locality::below_heading(&render::view(&view), &locality::view_line(&locality)));
                 PrintedWarnings::default().print_remarks(&view);
             }
             Ok(Exit::Ok)

@@ -33,17 +33,18 @@ pub fn check(directory: &Directory, write: &Write) -> Result<bool> {
     }
 
     tables.iter().try_for_each(|table| check_name(directory, table))?;
-    let changed = changes.find(|&(old, new)| {
+    let changes_table = changes.any(|(old, new)| {
         old.into_iter().chain([new]).any(|table| is_mirrored(&table.name)) && old.is_none_or(|old| differs(old, new))
     });
+    let is_copied = changes_table || write.operations.iter().any(sets_locality);
 
     match directory.passive_mirror() {
-        Some(row) if changed.is_some() => {
+        Some(row) if is_copied => {
             let role = row.role.in_words();
             let text = format!("this cluster is {role}, so its tables and views cannot change: use the primary");
             Err(Error::new(Reason::ReadOnlyTable, text))
         }
-        _ => Ok(changed.is_some()),
+        _ => Ok(is_copied),
     }
 }
 
@@ -63,6 +64,11 @@ fn table_of(operation: &Operation) -> Option<TableDescriptor> {
         (Ok(Some(key @ RowKey::Table(_))), Action::Put { value, .. }) => decode_row(&key, value).ok(),
         _ => None,
     }
+}
+
+/// Whether an operation changes a family or an owner. A deletion only completes a drop.
+fn sets_locality(operation: &Operation) -> bool {
+    matches!((RowKey::parse(&operation.key), &operation.action), (Ok(Some(RowKey::Locality(_))), Action::Put { .. }))
 }
 
 fn replaced(table: &TableDescriptor) -> Option<TableId> {

@@ -1,7 +1,7 @@
 //! Changes the names and the settings of tables, and empties a table.
 
 use futures::future::BoxFuture;
-use trivet_base::catalog::change::{self, Alteration, Renaming, SHARDS_MAX};
+use trivet_base::catalog::change::{self, Alteration, LocalityChange, Renaming, SHARDS_MAX};
 use trivet_base::types::{Error, Partitioning, Result, TableDescriptor, Timestamp};
 use trivet_node::Node;
 use trivet_node::peers::ask::Question;
@@ -12,6 +12,7 @@ use crate::catalog_writes::revisions::wait_until_known;
 use crate::catalog_writes::writer::CatalogWriter;
 use crate::handle::Control;
 use crate::requests::ask_leader;
+use crate::schema::locality::check_change;
 use crate::schema::tables::{CreateAsk, check_default_ttl, describe_table, request_creation};
 use crate::sharding::copies;
 use crate::sharding::shards::details_of;
@@ -21,6 +22,8 @@ use crate::sharding::shards::details_of;
 pub struct AlterAsk {
     table: String,
     change: Alteration,
+    #[serde(default)]
+    locality: LocalityChange,
     dry_run: bool,
 }
 
@@ -53,7 +56,18 @@ impl Control {
         request: TableChange,
         ttl_ms: Option<u64>,
     ) -> BoxFuture<'_, Result<TableDetails>> {
-        Box::pin(alter_table(&self.node, request, ttl_ms))
+        self.alter_table_with_locality(request, ttl_ms, LocalityChange::default())
+    }
+
+    /// Like [`Control::alter_table_with_ttl`], and changes the family and the owner in the same write.
+    #[doc(hidden)]
+    pub fn alter_table_with_locality(
+        &self,
+        request: TableChange,
+        ttl_ms: Option<u64>,
+        locality: LocalityChange,
+    ) -> BoxFuture<'_, Result<TableDetails>> {
+        Box::pin(alter_table(&self.node, request, ttl_ms, locality))
     }
 
     /// Renames tables and views, all together or not at all. Returns when the nodes that respond know the change.
@@ -88,13 +102,19 @@ pub async fn rename_here(writer: &CatalogWriter, RenameAsk(tables): RenameAsk) -
 }
 
 /// Changes a table or view.
-pub async fn alter_table(node: &Node, request: TableChange, default_ttl_ms: Option<u64>) -> Result<TableDetails> {
+pub async fn alter_table(
+    node: &Node,
+    request: TableChange,
+    default_ttl_ms: Option<u64>,
+    locality: LocalityChange,
+) -> Result<TableDetails> {
+    check_change(node, &locality)?;
     check_default_ttl(node, default_ttl_ms)?;
 
     let TableChange { table, new_name, replication, history_ms, read_replicas, read_replica_zone, dry_run } = request;
     let change =
         Alteration { name: new_name, replication, history_ms, default_ttl_ms, read_replicas, read_replica_zone };
-    let question = AlterAsk { table, change, dry_run };
+    let question = AlterAsk { table, change, locality, dry_run };
     let (table, revision) = ask_leader(node, &question).await?;
     if !dry_run {
         wait_until_known(node, revision).await;
@@ -107,24 +127,24 @@ pub async fn alter_table(node: &Node, request: TableChange, default_ttl_ms: Opti
 /// Changes a table on the leader of shard 0.
 pub async fn alter_here(writer: &CatalogWriter, request: AlterAsk) -> Result<(TableDescriptor, Timestamp)> {
     let node = writer.node();
-    let AlterAsk { table: name, change, dry_run } = request;
+    let AlterAsk { table: name, change, locality, dry_run } = request;
     if dry_run {
         let directory = node.directory();
-        let (table, write) = change::alter_table(&directory, &name, &change)?;
+        let (table, write) = change::alter_table_with_locality(&directory, &name, &change, &locality)?;
         writer.rehearse(&directory, write, Unfenced::Refuse).await?;
         return Ok((table, Timestamp::ZERO));
     }
 
     let altered = writer
         .change(|directory| {
-            let (table, write) = change::alter_table(directory, &name, &change)?;
+            let (table, write) = change::alter_table_with_locality(directory, &name, &change, &locality)?;
             Ok(write.map(|write| (table, write)))
         })
         .await?;
 
     let table = match altered {
         Some(table) => {
-            tracing::info!(table = %table.id, ?change, "altered a table");
+            tracing::info!(table = %table.id, ?change, ?locality, "altered a table");
             table
         }
         None => change::alter_table(&node.directory(), &name, &Alteration::default())?.0,

@@ -5,6 +5,8 @@ mod declared;
 pub mod documents;
 pub mod editions;
 pub mod holds;
+pub mod locality;
+pub mod owner_samples;
 pub mod tables;
 pub mod view_details;
 pub mod view_samples;

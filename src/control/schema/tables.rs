@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::{BoxFuture, join_all};
-use trivet_base::catalog::change::{self, Creation, REPLICATION_DEFAULT};
+use trivet_base::catalog::change::{self, Creation, LocalityChange, REPLICATION_DEFAULT};
 use trivet_base::catalog::{Directory, HistoryRow, NodeState, TableEntry};
 use trivet_base::runtime::{Attempts, Instant};
 use trivet_base::types::{
@@ -27,6 +27,7 @@ use crate::nodes::arrivals::arrivals;
 use crate::nodes::recovery::is_given_up;
 use crate::placement::{self, Candidate};
 use crate::requests::{CHANGE_TIMEOUT, ask_leader, report_within};
+use crate::schema::locality::check_change;
 use crate::sharding::copies;
 use crate::sharding::copies::ADD_A_NODE;
 use crate::sharding::shards::details_of;
@@ -70,6 +71,12 @@ pub struct CreateAsk {
     /// Whether the new table takes the place of the one with the same name, which is dropped.
     #[serde(default)]
     empties: bool,
+    /// The table whose family the new one joins.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    beside: Option<String>,
+    /// The path of the owner.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    owner: Option<String>,
 }
 
 impl Question for CreateAsk {
@@ -95,6 +102,8 @@ impl CreateAsk {
             sources: Vec::new(),
             replaces: false,
             empties: false,
+            beside: None,
+            owner: None,
         }
     }
 
@@ -142,7 +151,9 @@ impl CreateAsk {
         match self.replication.filter(|&voters| !repeats(voters)) {
             Some(voters) => (voters, voters),
             None => {
-                let desired = former.map_or(REPLICATION_DEFAULT, TableDescriptor::desired_voters);
+                let beside = self.beside.as_ref().and_then(|name| directory.table_by_name(name));
+                let model = former.or(beside.map(|entry| &entry.descriptor));
+                let desired = model.map_or(REPLICATION_DEFAULT, TableDescriptor::desired_voters);
                 (desired.min(nodes), desired)
             }
         }
@@ -201,7 +212,18 @@ impl Control {
 
     /// Like [`Control::create_table`], with a default time to live in milliseconds.
     pub fn create_table_with_ttl(&self, request: NewTable, ttl_ms: Option<u64>) -> BoxFuture<'_, Result<TableDetails>> {
-        Box::pin(create_table(&self.node, request, ttl_ms))
+        self.create_table_with_locality(request, ttl_ms, LocalityChange::default())
+    }
+
+    /// Like [`Control::create_table_with_ttl`], with a family and an owner.
+    #[doc(hidden)]
+    pub fn create_table_with_locality(
+        &self,
+        request: NewTable,
+        ttl_ms: Option<u64>,
+        locality: LocalityChange,
+    ) -> BoxFuture<'_, Result<TableDetails>> {
+        Box::pin(create_table(&self.node, request, ttl_ms, locality))
     }
 
     /// Drops a table and all its data. Returns the table's id, which is never used again.
@@ -228,10 +250,18 @@ impl Control {
     }
 }
 
-/// Like [`request_creation`], but first checks that the cluster supports the default time to live.
-pub async fn create_table(node: &Node, request: NewTable, default_ttl_ms: Option<u64>) -> Result<TableDetails> {
+/// Like [`request_creation`], but first checks that the cluster supports the default time to live and the locality.
+pub async fn create_table(
+    node: &Node,
+    request: NewTable,
+    default_ttl_ms: Option<u64>,
+    locality: LocalityChange,
+) -> Result<TableDetails> {
+    check_change(node, &locality)?;
     check_default_ttl(node, default_ttl_ms)?;
-    request_creation(node, CreateAsk { default_ttl_ms, ..CreateAsk::from_request(request) }).await
+
+    let LocalityChange { beside, owner, .. } = locality;
+    request_creation(node, CreateAsk { default_ttl_ms, beside, owner, ..CreateAsk::from_request(request) }).await
 }
 
 /// Checks the feature level before a request goes to the leader of shard 0, which may run a build that ignores a default
@@ -265,6 +295,7 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
     let reachable = arrivals(node, started, copies as usize).await;
     let is_alive = |id: NodeId| node.member().is_alive(id) || reachable.contains(&id);
 
+    let locality = LocalityChange { beside: request.beside.clone(), owner: request.owner.clone(), is_copy: false };
     let build = |directory: &Directory| -> Result<Creation> {
         let serving = directory.nodes().filter(|row| row.standing.is_serving()).map(|row| row.id);
         let serving = serving.filter(|&node| !is_given_up(directory, node));
@@ -299,7 +330,7 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
         };
 
         let hosts = hosts.preferring(order_tables::home_of(node, directory, &new));
-        change::create_table(directory, &new, |shards| place(node, directory, &hosts, shards, &new))
+        change::create_table_cut_at(directory, &new, &locality, &[], |shards| place(node, directory, &hosts, shards, &new))
     };
 
     if request.dry_run {

@@ -208,7 +208,7 @@ fn document_of(row: &Row, edition: Edition) -> Option<&[u8]> {
 
 /// Calls `visit` for the first rows of a table until it returns false, on the threads for views. Returns the state, and
 /// whether it has seen all rows.
-async fn visit_rows<S, F>(
+pub(super) async fn visit_rows<S, F>(
     node: &Node,
     table: &str,
     mut rows_left: usize,

@@ -3,6 +3,7 @@
 pub mod activity;
 pub mod clocks;
 mod notes;
+mod owners;
 pub mod probes;
 pub mod problems;
 mod reports;
@@ -91,11 +92,12 @@ pub async fn status(node: &Node) -> ClusterStatus {
     };
 
     // Without a leader of the catalog there is no balance report. The problems are reported all the same.
-    let ((directory, reports, lagging), balance, of_links, (of_mirror, role)) = futures::join!(
+    let ((directory, reports, lagging), balance, of_links, (of_mirror, role), suggestions) = futures::join!(
         survey,
         timeout(NOTES_TIMEOUT, balance(node, None)),
         links::problems(node),
-        mirror::findings(node)
+        mirror::findings(node),
+        owners::suggestions(node)
     );
     let balance = balance.and_then(Result::ok);
 
@@ -134,6 +136,7 @@ pub async fn status(node: &Node) -> ClusterStatus {
     notes.extend(role);
     notes.extend(copies::note(node, &directory));
     notes.extend(notes::of_views(&directory));
+    notes.extend(suggestions);
     notes.extend(recovery::notes(&directory, now_ms));
     notes.extend(levels::note(&directory));
     notes.extend(zones::note(&directory));

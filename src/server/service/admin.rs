@@ -9,13 +9,14 @@ use std::time::Duration;
 
 use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Status};
+use trivet_base::catalog::change::LocalityChange;
 use trivet_base::runtime::timeout_at;
 use trivet_base::types::{Error, LINKS_TABLE, Limits, Reason, Result, ShardId, Timestamp};
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
 use trivet_control::{Control, described_view, issued_at};
 use trivet_projection::Definition;
 use trivet_wire::REVISION_HEADER;
-use trivet_wire::admin::{NewTable, NewView};
+use trivet_wire::admin::{NewTable, NewView, TableDetails};
 use trivet_wire::proto::v1::{self, table_server, view_server};
 use trivet_wire::to_status;
 
@@ -131,15 +132,32 @@ fn default_ttl(table: &str, ttl_ms: Option<u64>) -> Result<Option<u64>> {
     Ok(ttl_ms)
 }
 
+/// Describes a table with its owner, and with the members of its family that the caller may see. The catalog does not
+/// show the result of a dry run, so that has neither.
+fn table_info(control: &Control, details: TableDetails, visible: &Visible, dry_run: bool) -> v1::TableInfo {
+    if dry_run {
+        return details.into();
+    }
+    let locality = control.declared_locality(details.table.id, |name| visible.table(name));
+    v1::TableInfo { owner: locality.owner, family: locality.family.into_iter().collect(), ..details.into() }
+}
+
 #[tonic::async_trait]
 impl table_server::Table for Table {
     async fn create(&self, request: Request<v1::CreateTableRequest>) -> Result<Response<v1::TableInfo>, Status> {
-        let (metadata, _, message) = request.into_parts();
+        let (metadata, extensions, message) = request.into_parts();
+        let visible = Visible::to(&extensions);
         let edge = &self.edge;
         edge.administer(&metadata, Effect::Change, async |control| {
             message.read_replica_zone.as_deref().map_or(Ok(()), Limits::check_zone)?;
             let ttl_ms = default_ttl(&message.name, message.default_ttl_ms)?;
-            control.create_table_with_ttl(NewTable::decode(message, edge.limits())?, ttl_ms).await
+            let locality =
+                LocalityChange { beside: message.beside.clone(), owner: message.owner.clone(), is_copy: false };
+
+            let dry_run = message.dry_run;
+            let table = NewTable::decode(message, edge.limits())?;
+            let details = control.create_table_with_locality(table, ttl_ms, locality).await?;
+            Ok(table_info(control, details, &visible, dry_run))
         })
         .await
     }
@@ -155,29 +173,60 @@ impl table_server::Table for Table {
     }
 
     async fn alter(&self, request: Request<v1::AlterTableRequest>) -> Result<Response<v1::TableInfo>, Status> {
-        let (metadata, _, message) = request.into_parts();
+        let (metadata, extensions, message) = request.into_parts();
+        let visible = Visible::to(&extensions);
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
                 message.read_replica_zone.as_deref().map_or(Ok(()), Limits::check_zone)?;
                 let ttl_ms = default_ttl(message.new_name.as_ref().unwrap_or(&message.name), message.default_ttl_ms)?;
-                control.alter_table_with_ttl(message.into(), ttl_ms).await
+                let locality = LocalityChange {
+                    beside: message.beside.clone(),
+                    owner: message.owner.clone(),
+                    is_copy: message.copies_locality,
+                };
+                // The check reveals which fields the documents have.
+                if visible.rows(&message.name) {
+                    control.check_owner_occurs(&message.name, &locality).await?;
+                }
+
+                let dry_run = message.dry_run;
+                let details = control.alter_table_with_locality(message.into(), ttl_ms, locality).await?;
+                Ok(table_info(control, details, &visible, dry_run))
             })
             .await
     }
 
     async fn truncate(&self, request: Request<v1::TruncateTableRequest>) -> Result<Response<v1::TableInfo>, Status> {
-        let (metadata, _, message) = request.into_parts();
+        let (metadata, extensions, message) = request.into_parts();
+        let visible = Visible::to(&extensions);
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                control.truncate_table(&message.name, message.dry_run).await
+                let details = control.truncate_table(&message.name, message.dry_run).await?;
+                Ok(table_info(control, details, &visible, message.dry_run))
             })
             .await
     }
 
     async fn describe(&self, request: Request<v1::DescribeTableRequest>) -> Result<Response<v1::TableInfo>, Status> {
-        let (metadata, _, question) = request.into_parts();
+        let (metadata, extensions, question) = request.into_parts();
+        let visible = Visible::to(&extensions);
         self.edge
-            .administer(&metadata, Effect::None, async |control| control.describe_table(&question.name).await)
+            .administer(&metadata, Effect::None, async |control| {
+                Ok(table_info(control, control.describe_table(&question.name).await?, &visible, false))
+            })
+            .await
+    }
+
+    async fn describe_locality(
+        &self,
+        request: Request<v1::DescribeLocalityRequest>,
+    ) -> Result<Response<v1::Locality>, Status> {
+        let (metadata, extensions, question) = request.into_parts();
+        let visible = Visible::to(&extensions);
+        self.edge
+            .administer(&metadata, Effect::None, async |control| {
+                Ok(visible.locality(control.describe_locality(&question.name).await?))
+            })
             .await
     }
 
@@ -190,7 +239,8 @@ impl table_server::Table for Table {
                 control.prepare_list().await?;
                 let tables = control.tables(false).into_iter().filter(|table| table.table.id.0 > message.after);
                 let tables = tables.filter(|table| visible.table(&table.table.name));
-                let (tables, more) = first_items(tables.map(Into::into).collect(), size_limit, LIST_IN_PARTS)?;
+                let tables = tables.map(|table| table_info(control, table, &visible, false));
+                let (tables, more) = first_items(tables.collect(), size_limit, LIST_IN_PARTS)?;
                 Ok(v1::ListTablesResponse { tables, more })
             })
             .await

@@ -343,3 +343,24 @@ async fn concurrent_copies_of_an_approved_request_take_effect_once() {
     let answers = futures::future::join_all(copies).await;
     assert_eq!(answers.iter().filter(|answer| answer.is_ok()).count(), 1, "{answers:?}");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice owners"]
+async fn one_approval_covers_the_families_and_owners_of_a_file_or_a_restore() {
+    let team = Team::of(1).await;
+    team.0.write("shop.toml", "[tables]\na.beside = 'h'\nb.beside = 'h'\nh.owner = 'user'");
+    team.approve("bob", &plan_in(&team.run("ana", "apply shop.toml --propose").said()));
+    team.run("ana", "apply shop.toml").ok();
+
+    team.run("ana", "backup saved").ok();
+    team.approved("restore saved --replace");
+    team.run("ana", "restore saved --replace").ok();
+    let restored = team.run("ana", "table describe h -o json").json();
+    assert_eq!((&restored["owner"], &restored["family"]), (&json!("user"), &json!(["a", "b", "h"])));
+
+    let outdated = team.approved("table alter h --owner shop");
+    let steps = team.approve("bob", &team.propose("ana", "table alter h --no-owner"));
+    assert!(steps.contains("current owner: user"), "{steps}");
+    team.run("ana", "table alter h --no-owner").ok();
+    assert_eq!(team.run("ana", &format!("plan show {outdated} -o json")).json()["state"], "stale");
+}

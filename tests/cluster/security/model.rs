@@ -93,7 +93,9 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
         let needs = format!("schema {old}, read {old}, write {old}, schema {new}, read {new}, write {new}");
         add(table, "Alter", with!(AlterTableRequest { name: old, new_name: new.to_owned() }), &needs);
     }
-    add(table, "Describe", with!(DescribeTableRequest { name: "t" }), "see t");
+    add(table, "Create", with!(CreateTableRequest { name: "t2", beside: "x".to_owned() }), "schema t2, schema x");
+    add(table, "Alter", with!(AlterTableRequest { name: "t2", beside: "x".to_owned() }), "schema t2, schema x");
+    add(table, "Describe DescribeLocality", with!(DescribeTableRequest { name: "t" }), "see t");
     add(table, "List", vec![], "identity");
 
     let views = "trivet.v1.View";

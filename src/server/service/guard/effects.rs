@@ -24,7 +24,7 @@ pub(super) fn alter_table(step: &PlanStep, directory: &Directory, is_next: bool)
     let request: v1::AlterTableRequest = decode(&step.request)?;
     let old = directory.table_by_name(&request.name).filter(|_| is_next);
     let old = old.and_then(|table| directory.descriptor(table.descriptor.id));
-    Ok(old.into_iter().flat_map(|old| old_values(&request, old)).chain(losses(&request, old)).collect())
+    Ok(old.into_iter().flat_map(|old| old_values(&request, old, directory)).chain(losses(&request, old)).collect())
 }
 
 pub(super) fn apply_rules(step: &PlanStep, directory: &Directory, _is_next: bool) -> Result<Vec<String>> {
@@ -41,7 +41,8 @@ pub(super) fn change_mirror(step: &PlanStep, directory: &Directory, _is_next: bo
     Ok(tables.map(|table| format!("loses data: the copy of {} is deleted", table.name)).collect())
 }
 
-fn old_values(request: &v1::AlterTableRequest, old: &TableDescriptor) -> Vec<String> {
+fn old_values(request: &v1::AlterTableRequest, old: &TableDescriptor, directory: &Directory) -> Vec<String> {
+    let locality = directory.declared_locality(old.id, |_| true);
     let voters = old.desired_replication.unwrap_or(old.replication);
     let ttl = old.default_ttl_ms.map_or_else(|| "none".to_owned(), show_duration_ms);
     let zone = old.read_replica_zone.as_deref().unwrap_or("any");
@@ -51,6 +52,9 @@ fn old_values(request: &v1::AlterTableRequest, old: &TableDescriptor) -> Vec<Str
         request.read_replicas.map(|_| format!("current read replicas: {}", old.read_replicas)),
         request.read_replica_zone.as_ref().map(|_| format!("current zone of read replicas: {zone}")),
         request.default_ttl_ms.map(|_| format!("current default ttl: {ttl}")),
+        request.owner.as_ref().map(|_| format!("current owner: {}", locality.owner.as_deref().unwrap_or("none"))),
+        // The approver may lack the right to see the names of the members.
+        request.beside.as_ref().map(|_| format!("tables in the current family: {}", locality.family.len())),
     ];
     lines.into_iter().flatten().collect()
 }

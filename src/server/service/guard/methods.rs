@@ -91,7 +91,7 @@ pub const METHODS: &[MethodRecord] = &[
     method!(
         "/trivet.v1.Table/Create",
         Change,
-        by!(v1::CreateTableRequest, |scope, request| scope.defines(&request.name, &request)),
+        by!(v1::CreateTableRequest, rights::create_table),
         step!(v1::CreateTableRequest, |request, _| Ok(steps::create_table(request)))
     ),
     method!(
@@ -119,6 +119,12 @@ pub const METHODS: &[MethodRecord] = &[
         by!(v1::DescribeTableRequest, |scope, request| scope.sees(&request.name)),
         Exempt,
         console
+    ),
+    method!(
+        "/trivet.v1.Table/DescribeLocality",
+        Read,
+        by!(v1::DescribeLocalityRequest, |scope, request| scope.sees(&request.name)),
+        Exempt
     ),
     method!("/trivet.v1.Table/List", Read, Identity, Exempt),
     method!(

@@ -102,9 +102,20 @@ pub(super) fn snapshot(scope: &RightsScope<'_>, request: v1::SnapshotRequest) ->
     request.tables.iter().try_fold(None, |_, table| scope.sees(table))
 }
 
+/// A new member changes how the tables of a family split and move, so the caller must be able to alter the other table.
+fn joins(scope: &RightsScope<'_>, beside: &str) -> Checked {
+    if beside.is_empty() { Ok(None) } else { scope.defines(beside, &()) }
+}
+
+pub(super) fn create_table(scope: &RightsScope<'_>, request: v1::CreateTableRequest) -> Checked {
+    joins(scope, request.beside())?;
+    scope.defines(&request.name, &request)
+}
+
 /// Grants follow names. So a caller may rename only a table that it can already read and write, and only to such a
 /// name.
 pub(super) fn alter_table(scope: &RightsScope<'_>, request: v1::AlterTableRequest) -> Checked {
+    joins(scope, request.beside())?;
     if let Some(new_name) = &request.new_name {
         scope.defines(new_name, &request)?;
         scope.writes(&[&request.name, new_name], Keys::ALL, "")?;

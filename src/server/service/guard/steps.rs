@@ -82,6 +82,15 @@ impl StepSummary {
         self
     }
 
+    /// Adds the table whose family the request joins, if any. That table changes too if it has no family yet.
+    fn beside(mut self, table: &str) -> StepSummary {
+        if !table.is_empty() {
+            self.objects.push(format!("table/{table}"));
+            self.reads.push(id_of(table));
+        }
+        self
+    }
+
     /// Fails as the request would, if its table exists or is missing. Programs that create their tables at each start
     /// rely on this error.
     pub(super) fn check_table(&self, directory: &Directory) -> Result<()> {
@@ -105,8 +114,9 @@ pub(super) fn create_table(request: &v1::CreateTableRequest) -> Option<StepSumma
     let name = request.name.as_str();
     // The plan of a restore renames its staging tables, so it would go stale unless it also creates them.
     let is_queue = name.starts_with(&table_of_queue("")) && !is_staging(name);
-    let is_automatic = [LEASES_TABLE, LINKS_TABLE].contains(&name) || is_queue;
-    (!request.dry_run && !is_automatic).then(|| StepSummary::of_tables(format!("create table {name}"), &[name], false))
+    let is_automatic = ([LEASES_TABLE, LINKS_TABLE].contains(&name) || is_queue) && request.beside().is_empty();
+    (!request.dry_run && !is_automatic)
+        .then(|| StepSummary::of_tables(format!("create table {name}"), &[name], false).beside(request.beside()))
 }
 
 pub(super) fn remove(verb: &str, name: &str, dry_run: bool) -> Option<StepSummary> {
@@ -120,10 +130,11 @@ pub(super) fn drop_table(request: &v1::DropTableRequest) -> Option<StepSummary> 
 
 pub(super) fn alter_table(request: &v1::AlterTableRequest) -> Option<StepSummary> {
     let name = request.name.as_str();
-    (!request.dry_run).then(|| match request.new_name.as_deref() {
+    let summary = match request.new_name.as_deref() {
         Some(new_name) => StepSummary::of_tables(format!("rename {name} to {new_name}"), &[name, new_name], true),
         None => StepSummary::of_tables(format!("alter {name}"), &[name], true).tied_to([name]),
-    })
+    };
+    (!request.dry_run).then(|| summary.beside(request.beside()))
 }
 
 /// A restore proposes its plan before its staging tables have ids. The objects of the step tie it to these tables.

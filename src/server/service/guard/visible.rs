@@ -79,6 +79,7 @@ impl Visible {
     pub fn mirror_schema(&self, mut schema: MirrorSchema) -> MirrorSchema {
         if !self.table("*") {
             schema.tables = None;
+            schema.localities = None;
             schema.unmirrored.clear();
             if let Some(row) = &mut schema.row {
                 row.cut = None;
@@ -127,6 +128,14 @@ impl Visible {
             }
         }
         view.into()
+    }
+
+    /// Removes the tables and views that the caller may not see.
+    pub fn locality(&self, mut locality: v1::Locality) -> v1::Locality {
+        for names in [&mut locality.family, &mut locality.local_views, &mut locality.suitable_views] {
+            names.retain(|name| self.table(name));
+        }
+        locality
     }
 
     /// Removes hot keys from notes, unless the caller may read all tables.
