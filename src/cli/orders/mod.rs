@@ -14,7 +14,7 @@ use trivet_base::runtime::random_u64;
 use trivet_base::types::{Answer, Kind, Timestamp};
 use trivet_client::orders::schema::{self, ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, SetUp};
 use trivet_client::orders::{ARCHIVE_LIMIT_MAX, Amount, ArchiveParams, Archived, Item, Move, NewOrder, Orders, Status};
-use trivet_client::orders::{Created, OwnFields, PLAUSIBLE_TIMES_MS, Submission, TransitionParams};
+use trivet_client::orders::{Created, OwnFields, PLAUSIBLE_TIMES_MS, Submission, TransitionParams, new_request_id};
 
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
@@ -126,7 +126,8 @@ impl Create {
             items: self.items,
             created_ms: self.created,
         };
-        Ok((NewOrder { request_id: request_id(self.request), submission }, fields))
+        let request_id = self.request.unwrap_or_else(|| new_request_id(&submission.business_key));
+        Ok((NewOrder { request_id, submission }, fields))
     }
 }
 

@@ -72,7 +72,7 @@ pub struct Archived {
     pub resumed: u32,
     /// Orders skipped because they changed during the call.
     pub changed: u32,
-    /// Rows skipped because they are not valid order documents.
+    /// Rows skipped because they are not valid order documents, or because another archived order has their id.
     pub unreadable: u32,
     /// The token for the next call; `None` when all orders have been examined.
     pub page_token: Option<Bytes>,
@@ -93,6 +93,17 @@ enum ArchiveOutcome {
     Unreadable,
     Changed,
     Moved { order_id: String, resumed: bool },
+}
+
+/// The result of copying one version of an order into the archive.
+enum CopyOutcome {
+    Written,
+    /// Another run has copied this version.
+    Present,
+    /// The archive has a later version.
+    Outdated,
+    /// The archive has another order under this id.
+    IdTaken,
 }
 
 /// Decodes a row of the archive into the order and the version that it had when it was archived.
@@ -179,8 +190,11 @@ impl Orders {
 
         // The copy comes first. After a crash between the two writes, the order is in both tables, never in neither.
         let copy = ArchivedCopy { order: document, version: row.timestamp.to_string(), archived_ms: now_ms };
-        let Some(resumed) = self.copy(&row.key, &copy, row.timestamp).await? else {
-            return Ok(ArchiveOutcome::Changed);
+        let resumed = match self.copy(&row.key, &order, &copy, row.timestamp).await? {
+            CopyOutcome::Written => false,
+            CopyOutcome::Present => true,
+            CopyOutcome::Outdated => return Ok(ArchiveOutcome::Changed),
+            CopyOutcome::IdTaken => return Ok(ArchiveOutcome::Unreadable),
         };
 
         let fence = Action::Put { value: Bytes::from_static(b"{}"), ttl_ms: Some(FENCE_TTL.as_millis() as u64) };
@@ -198,16 +212,15 @@ impl Orders {
         }
     }
 
-    /// Makes sure that the archive has a copy of this version. Returns whether the copy was there already, or `None` if
-    /// the archive has a copy of a later version.
-    async fn copy(&self, key: &Bytes, copy: &ArchivedCopy, version: Timestamp) -> Result<Option<bool>> {
+    /// Makes sure that the archive has a copy of this version.
+    async fn copy(&self, key: &Bytes, order: &Order, copy: &ArchivedCopy, version: Timestamp) -> Result<CopyOutcome> {
         let value = document::encode(copy)?;
         let mut expected = Test::Absent;
         for _ in 0..COPIES_MAX {
             let written =
                 self.table(ORDERS_ARCHIVE).compare_and_swap(key.clone(), expected, Some(value.clone())).await?;
             if written.body.applied {
-                return Ok(Some(false));
+                return Ok(CopyOutcome::Written);
             }
 
             let Some(current) = written.body.observed.as_ref().and_then(|observed| observed.current.as_ref()) else {
@@ -215,11 +228,16 @@ impl Orders {
                 expected = Test::Absent;
                 continue;
             };
+            // Another order has drawn the same id (see `create`), and this row is all that is left of it.
+            if read(&current.value).is_ok_and(|(stored, _)| stored.business_key != order.business_key) {
+                return Ok(CopyOutcome::IdTaken);
+            }
+
             let stored_version =
                 document::decode::<ArchivedCopy>(ORDERS_ARCHIVE, &current.value).and_then(|copy| version_of(&copy));
             match stored_version {
-                Ok(stored_version) if stored_version == version => return Ok(Some(true)),
-                Ok(stored_version) if stored_version > version => return Ok(None),
+                Ok(stored_version) if stored_version == version => return Ok(CopyOutcome::Present),
+                Ok(stored_version) if stored_version > version => return Ok(CopyOutcome::Outdated),
                 // The copy has an older version or is not readable. It can be replaced, because the order itself still
                 // exists.
                 Ok(_) | Err(_) => expected = Test::Version(current.timestamp),

@@ -224,7 +224,8 @@ impl Orders {
             return Err(existing.conflict(wanted));
         }
 
-        let Answer { header, body: found } = self.existing(id, ReadLevel::Linearizable).await?;
+        let answer = self.existing(id, ReadLevel::Linearizable).await?;
+        let Answer { header, body: found } = create::checked(answer, &existing)?;
         let duplicate = !existing.is_of_request(&wanted.request_id, wanted.request_owner.as_deref());
         let created = Created { found, duplicate };
         Ok(Answer { header, body: CheckedOut::Ordered(Box::new(created)) })

@@ -29,6 +29,10 @@
 //! Until the write of row 3 arrives, another request may create the order, and the order may even be archived.
 //! Archiving leaves a fence for an hour (see `archive`), and this row prevents the write. After that hour, shards
 //! reject the write themselves, because they accept no requests older than 15 minutes.
+//!
+//! Two order ids of one slot are equal with a chance of 1 in 2^60. That never overwrites an order. The transaction draws
+//! another id if a live order has it, and the three writes end with an error. The archive is not consulted, because it
+//! would add a shard to every submission: the new order then hides the archived one, whose row `archive` keeps.
 
 use std::time::Duration;
 
@@ -52,7 +56,10 @@ use crate::Table;
 const CLAIM_TTL: Duration = Duration::from_secs(7 * 86_400);
 /// Indexes of the conditions in [`Reservation::transaction`].
 pub(super) const RESERVATION_CONDITION: usize = 0;
+const ORDER_CONDITION: usize = 1;
 pub(super) const CLAIM_CONDITION: usize = 2;
+/// Maximum number of order ids that one submission draws.
+const DRAWS_MAX: usize = 3;
 
 /// The response to a submission.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -142,6 +149,10 @@ impl Reservation {
             transaction = transaction.when(table, key.clone(), Test::Absent);
             transaction = transaction.then(table, key, Action::Put { value, ttl_ms });
         }
+
+        // The shard of the first operation coordinates and takes no locks, for which fresh lists would wait. The
+        // conditions keep their order, because the first one that fails is reported.
+        transaction.operations.swap(RESERVATION_CONDITION, ORDER_CONDITION);
         Ok(transaction)
     }
 
@@ -213,8 +224,8 @@ impl Orders {
         // for so long that the fence may have expired.
         let request = RequestId { client: random_u64(), sequence: 1, issued_ms: self.clock.wall_ms() };
         let orders = self.critical(&new.submission.user_id);
-        let reservation = self.reservation(new, fields);
-        if let Some(answer) = orders.create_at_once(&reservation).await.map_err(setup_hint)? {
+        let mut reservation = self.reservation(new, fields);
+        if let Some(answer) = orders.create_at_once(&mut reservation).await.map_err(setup_hint)? {
             return Ok(answer);
         }
 
@@ -242,18 +253,30 @@ impl Orders {
     }
 
     /// Writes all rows in one transaction. Returns `None` if it has changed nothing, and the single writes must follow.
-    async fn create_at_once(&self, reservation: &Reservation) -> Result<Option<Answer<Created>>> {
+    /// Replaces the order id of `reservation` if it is taken.
+    async fn create_at_once(&self, reservation: &mut Reservation) -> Result<Option<Answer<Created>>> {
         // A small limit on writes may never admit the whole transaction, but it admits the writes one by one.
         let key = keys::reservation(&reservation.submission.business_key);
         if self.client.level() < Level::TRANSACTIONS || only_writes_are_limited(&self.table(ORDER_KEYS), &key) {
             return Ok(None);
         }
 
-        let order = reservation.order();
-        let claim = Some(self.claim_key(&reservation.request_id));
-        let Answer { header, body: outcome } = self.commit(reservation.transaction(&order, claim)?, &[]).await?;
-        let found = Found { order, version: outcome.timestamp, archived: false };
-        Ok(outcome.applied.then_some(Answer { header, body: Created { found, duplicate: false } }))
+        for _ in 0..DRAWS_MAX {
+            let order = reservation.order();
+            let claim = Some(self.claim_key(&reservation.request_id));
+            let Answer { header, body: outcome } = self.commit(reservation.transaction(&order, claim)?, &[]).await?;
+            if outcome.applied {
+                let found = Found { order, version: outcome.timestamp, archived: false };
+                return Ok(Some(Answer { header, body: Created { found, duplicate: false } }));
+            }
+            if outcome.observed.is_none_or(|observed| observed.condition as usize != ORDER_CONDITION) {
+                return Ok(None);
+            }
+
+            // The single writes would bind the business key to the other order for ever.
+            reservation.order_id = keys::new_order_id(&reservation.submission.user_id);
+        }
+        Err(Error::internal("a submission has found no unused order id"))
     }
 
     /// Writes row 1, or checks that the existing row has the same content.
@@ -354,8 +377,8 @@ pub(super) fn check_claim(new: &NewOrder, claim: &Versioned) -> Result<()> {
 }
 
 /// Rejects an order that has the id of this reservation but another business key. This happens only if two random ids
-/// of 80 bits are equal, or if a user has edited the row.
-fn checked(answer: Answer<Found>, reservation: &Reservation) -> Result<Answer<Found>> {
+/// are equal, or if a user has edited the row.
+pub(super) fn checked(answer: Answer<Found>, reservation: &Reservation) -> Result<Answer<Found>> {
     if answer.body.order.business_key == reservation.submission.business_key {
         return Ok(answer);
     }

@@ -3,6 +3,7 @@
 mod archiving;
 mod checking_out;
 mod creating;
+mod ids;
 mod importing;
 mod model;
 mod moving;

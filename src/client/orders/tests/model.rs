@@ -16,7 +16,7 @@ const CARTS: u64 = 14;
 const START: [i64; 3] = [12, 9, 9_000];
 
 /// A seeded source of numbers below a bound.
-fn numbers(mut state: u64) -> impl FnMut(u64) -> u64 {
+pub(super) fn numbers(mut state: u64) -> impl FnMut(u64) -> u64 {
     move |below| {
         state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         (state >> 33) % below

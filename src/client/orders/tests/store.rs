@@ -58,6 +58,8 @@ struct State {
     jump_ms: u64,
     /// Number of writes received, including failed ones.
     writes: usize,
+    /// The keys in the table `orders` that the latest write names.
+    order_rows: Vec<Bytes>,
     fault: Option<(usize, Fault)>,
     /// A change by another client, and the number of the write before which it is made.
     intruder: Option<(usize, OtherClient)>,
@@ -170,6 +172,11 @@ impl Direct<'_> {
         self.state.jump_ms = ms;
     }
 
+    /// The id of the order in the write that is about to be evaluated.
+    pub(super) fn written_order(&self) -> Bytes {
+        self.state.order_rows[0].clone()
+    }
+
     /// Puts a value.
     pub(super) fn put(&mut self, table: &str, key: impl Into<Bytes>, value: impl Into<Bytes>) {
         self.state.put(table, key.into(), value.into(), None);
@@ -263,6 +270,7 @@ impl State {
 
     fn write(&mut self, write: &Transaction) -> Act {
         let number = self.writes;
+        self.order_rows = write.keys().filter(|(table, _)| *table == "orders").map(|(_, key)| key.clone()).collect();
         if let Some((_, work)) = self.intruder.take_if(|(at, _)| *at == number) {
             work(self);
         }
