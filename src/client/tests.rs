@@ -913,3 +913,32 @@ async fn growing_attempts_leave_a_stuck_node_and_let_slow_work_end() {
         assert_eq!(asked.load(Ordering::Relaxed), attempts, "work of {seconds} s");
     }
 }
+
+/// The old leader forwards each call, so no error makes the client fetch a map.
+#[tokio::test(start_paused = true)]
+async fn a_fresh_scan_of_a_tag_finds_its_leader_after_a_split_a_merge_or_a_move_to_a_new_node() {
+    let shards = |shards: &[(u64, &[u64])]| vec![table(2, "t", Partitioning::Hash, shards)];
+    for (known_nodes, before, after) in [
+        (2, shards(&[(1, &[1])]), shards(&[(1, &[1]), (7, &[2])])),
+        (2, shards(&[(7, &[2]), (1, &[1])]), shards(&[(7, &[2])])),
+        (1, shards(&[(7, &[1])]), shards(&[(7, &[2])])),
+    ] {
+        let epoch = Epoch(known_nodes as u64);
+        let answer =
+            move |seen: &ReceivedCall| Act::Answer(Ok(plain_answer(Header { epoch, ..header(2, 7) }, &seen.request)));
+        let old = FakeNode::start(answer);
+        let new = FakeNode::start(answer);
+        let nodes = [&old, &new];
+        set_topology(&nodes, &topology(1, &nodes[..known_nodes], before));
+        let view = connect(&[&old]).await.table("t");
+        set_topology(&nodes, &topology(2, &nodes, after));
+
+        for _ in 0..3 {
+            // This tag lies in the upper half of the slots.
+            let bounds = ScanBounds::Tag("123456789".into());
+            view.scan_page(ScanRequest { bounds, ..ScanRequest::default() }).await.expect("a page");
+            sleep(Duration::from_secs(1)).await;
+        }
+        assert_eq!((old.seen().len(), new.seen().len()), (1, 2));
+    }
+}

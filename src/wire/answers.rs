@@ -41,7 +41,8 @@ fn micros_at_least(age: Duration) -> u64 {
     u64::try_from(age.as_nanos().div_ceil(1_000)).unwrap_or(u64::MAX)
 }
 
-pub(super) fn decode_header(header: Option<v1::Header>) -> Result<Header> {
+/// Decodes the header of a response, which must have one.
+pub fn decode_header(header: Option<v1::Header>) -> Result<Header> {
     let header = header.ok_or_else(|| bad_response("it has no header"))?;
     let role = match header.role() {
         v1::Role::Leader => Role::Leader,

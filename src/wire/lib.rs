@@ -36,7 +36,7 @@ pub mod tls;
 pub mod unary;
 mod writes;
 
-pub use answers::encode_header;
+pub use answers::{decode_header, encode_header};
 pub use channel::Channel;
 pub use check::check;
 pub use errors::{error_of_failure, error_of_status, explain, to_failure, to_status};

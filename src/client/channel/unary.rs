@@ -25,6 +25,9 @@ pub(crate) enum CallKind {
     Write,
 }
 
+/// The result of a call of a generated gRPC client.
+pub(crate) type UnaryReply<A> = Result<Reply<A>, Status>;
+
 impl Connection {
     /// Sends `request` for `table` as a unary call. The errors are those of [`Connection::call`]. A write without a
     /// response fails with `RESULT_UNDETERMINED`, unless there was no connection.
@@ -118,6 +121,16 @@ impl Connection {
         let message = data_message(v1::CheckRequest::from(check), timeout, origin)?;
         let reply = call_method(channel, message).await;
         if is_unimplemented(&reply) { Err(outdated_node()) } else { into_result(reply, CallKind::Read).map(Into::into) }
+    }
+
+    /// Makes a call of any service that may change something.
+    pub(crate) async fn call_service<A, F: Future<Output = UnaryReply<A>>>(
+        &self,
+        deadline: Instant,
+        call: impl FnOnce(Channel) -> F,
+    ) -> Result<A> {
+        let (channel, _) = self.channel(deadline).await?;
+        into_result(call(channel).await, CallKind::Write)
     }
 
     /// Waits for the channel. Returns it with the time that remains until the deadline.

@@ -68,10 +68,10 @@ trivet_base::thread_safe!(
 );
 
 /// The node and shard that an attempt is sent to.
-struct AttemptTarget {
-    node: NodeId,
-    connection: Connection,
-    state: Arc<ShardState>,
+pub(super) struct AttemptTarget {
+    pub node: NodeId,
+    pub connection: Connection,
+    pub state: Arc<ShardState>,
     shard: ShardId,
     table: TableId,
     /// Number of responses from the shard's leader when this target was selected.
@@ -247,7 +247,7 @@ impl Core {
 
             let error = match result {
                 Ok(response) => {
-                    self.note_success(request, &response, &target, now);
+                    self.note_success(table, request, &response, &target, now);
                     return Ok(response);
                 }
                 // Only the caller can divide a feed among new shards.
@@ -304,14 +304,36 @@ impl Core {
     }
 
     /// Learns the node's latency, the newest version and the shard's leader from a response.
-    fn note_success(&self, request: &Request, response: &Response, target: &AttemptTarget, sent_at: Instant) {
+    fn note_success(
+        &self,
+        table: &str,
+        request: &Request,
+        response: &Response,
+        target: &AttemptTarget,
+        sent_at: Instant,
+    ) {
         // A request for changes waits at the node until there is something to return, so its duration says
         // nothing about the node's latency.
         if !matches!(request, Request::Changes(_)) {
             target.connection.note_latency(self.clock.now().saturating_duration_since(sent_at));
         }
         self.topologies.clock.observe(response.as_of());
-        target.learn(response);
+        if let Some(header) = first_header(response) {
+            self.learn(table, header, target);
+        }
+    }
+
+    /// Stores the leader that has answered an attempt, and wakes the callers that pause.
+    pub(super) fn learn(&self, table: &str, header: &Header, target: &AttemptTarget) {
+        if header.role == Role::Leader && header.shard == target.shard {
+            target.state.note_response(header.node);
+        }
+
+        // Nodes forward calls without an error, so only the header shows a split, a merge or a new node.
+        let is_expected = header.shard == target.shard && header.node == target.node;
+        if !is_expected && self.topologies.current().as_ref().is_some_and(|map| !map.knows_sender(table, header)) {
+            self.topologies.request_refresh();
+        }
     }
 
     /// Records a failed attempt whose time ended at `until`, and decides how the call continues.
@@ -339,7 +361,7 @@ impl Core {
     }
 
     /// Selects the target of the next attempt from the newest cluster map. None if the map lacks the table.
-    fn target(
+    pub(super) fn target(
         &self,
         table: &str,
         anchor: Anchor<'_>,
@@ -469,25 +491,18 @@ fn level_and_repeatability(request: &Request) -> (ReadLevel, bool) {
     }
 }
 
-impl AttemptTarget {
-    /// If the shard's leader sent this response, stores it as the known leader and wakes the callers that pause.
-    fn learn(&self, response: &Response) {
-        let header: Option<&Header> = match response {
-            Response::Values(values) => values.first().map(|answer| &answer.header),
-            Response::Written(answer) => Some(&answer.header),
-            Response::Page(answer) => Some(&answer.header),
-            Response::Changes(answer) => Some(&answer.header),
-            Response::Claimed(answer) => Some(&answer.header),
-            Response::Fed(answer) => Some(&answer.header),
-        };
-        if let Some(header) = header
-            && header.role == Role::Leader
-            && header.shard == self.shard
-        {
-            self.state.note_response(header.node);
-        }
+fn first_header(response: &Response) -> Option<&Header> {
+    match response {
+        Response::Values(values) => values.first().map(|answer| &answer.header),
+        Response::Written(answer) => Some(&answer.header),
+        Response::Page(answer) => Some(&answer.header),
+        Response::Changes(answer) => Some(&answer.header),
+        Response::Claimed(answer) => Some(&answer.header),
+        Response::Fed(answer) => Some(&answer.header),
     }
+}
 
+impl AttemptTarget {
     /// Whether this is the shard's leader and has responded to other calls since this target was selected. If a call
     /// times out nevertheless, the node is busy.
     fn is_leader_alive(&self) -> bool {

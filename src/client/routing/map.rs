@@ -12,7 +12,8 @@ use tokio::sync::Notify;
 use trivet_base::keyspace::{ChangesCursor, Layout, ScanCursor, ShardMap, scanned_in_view};
 use trivet_base::runtime::Clock;
 use trivet_base::types::{
-    ChangesRequest, ClusterId, Level, NodeId, Result, ScanBounds, ScanRequest, ShardDescriptor, ShardId, TableId,
+    ChangesRequest, ClusterId, Header, Level, NodeId, Result, ScanBounds, ScanRequest, ShardDescriptor, ShardId,
+    TableId,
 };
 use trivet_wire::Credentials;
 use trivet_wire::admin::{TableDetails, Topology};
@@ -160,6 +161,14 @@ impl ClusterMap {
 
     pub(crate) fn table(&self, name: &str) -> Option<&Arc<MappedTable>> {
         self.tables.get(name)
+    }
+
+    /// Whether the map has the node that has answered, and its shard of this table with the present range.
+    pub(crate) fn knows_sender(&self, table: &str, header: &Header) -> bool {
+        let has_shard = |entry: &Arc<MappedTable>| {
+            entry.shards.by_id(header.shard).is_some_and(|shard| shard.epoch >= header.epoch)
+        };
+        self.nodes.contains_key(&header.node) && self.table(table).is_some_and(has_shard)
     }
 
     /// All tables, as the choice of a snapshot needs them.

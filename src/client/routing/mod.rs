@@ -7,6 +7,7 @@
 //! - `known_rules` holds the rules of operators, which can change the class of a call.
 //! - `window` limits the unary calls in progress.
 //! - `own_node` lets a client inside a node call that node without a connection.
+//! - `service_calls` lets such a client send a whole call of a service to the leader of a key.
 
 pub mod core;
 pub mod known_rules;
@@ -14,5 +15,6 @@ pub mod map;
 pub mod own_node;
 pub mod replicas;
 pub mod retry;
+mod service_calls;
 pub mod topologies;
 pub mod window;

@@ -14,15 +14,16 @@ use quick_cache::sync::Cache;
 use tokio::sync::Mutex;
 use tonic::metadata::MetadataMap;
 use tonic::{Extensions, Response, Status};
-use trivet_base::runtime::{Wait, timeout_at, waiting};
-use trivet_base::types::{Class, Facts, Rank, Result, Verb};
+use trivet_base::runtime::{Instant, Stopwatch, Wait, timeout_at, waiting};
+use trivet_base::types::{Class, Facts, Rank, Result, Timestamp, TraceParent, Verb, percent_encoded};
 use trivet_client::orders::Orders;
 use trivet_client::queue::{LEASES_TABLE, Leases, Queue, table_of_queue};
 use trivet_client::{Client, Options};
-use trivet_wire::to_status;
+use trivet_wire::{CLASS_HEADER, USER_HEADER, to_status};
 
 use super::deadline::{self, Effect};
 use super::edge::Edge;
+use super::forwarded::ForwardedCall;
 use super::importance::Importance;
 use super::measure::{SentBy, trace_of};
 use super::metrics::Method;
@@ -59,11 +60,14 @@ struct LibraryHandles {
 pub struct AdmittedCall {
     library: Library,
     importance: Importance,
-    address: Option<IpAddr>,
+    /// The address of the caller. `None` in a simulation.
+    pub address: Option<IpAddr>,
     rank: Rank,
     effect: Effect,
     /// The timeout of the call.
     pub timeout: Duration,
+    /// When the call ends.
+    pub deadline: Instant,
     /// What the slow log shows about the call.
     pub subject: Arc<LibraryCall>,
 }
@@ -123,7 +127,8 @@ impl Library {
         }
     }
 
-    /// Admits a call, runs `work` until the call's deadline, and counts the call.
+    /// Admits a call, runs `work` until the call's deadline, and counts the call. A call with the extension
+    /// [`ForwardedCall`] is counted by the node that has forwarded it.
     pub async fn call<A, F: Future<Output = Result<A>>>(
         &self,
         method: Method,
@@ -139,6 +144,9 @@ impl Library {
             _ => Class::Normal,
         };
 
+        let forwarded_for = extensions.get::<ForwardedCall>().map(|forwarded| forwarded.address);
+        let sent_by = if forwarded_for.is_some() { SentBy::Node } else { SentBy::Client };
+
         let mut rank = Rank::TOP;
         let result = async {
             let importance = Importance::from_metadata(&metadata)?;
@@ -146,7 +154,7 @@ impl Library {
             let _slot = self.edge.admit()?;
             let _admitted = self.edge.processor().admit(rank)?;
 
-            let address = Caller::address(&extensions);
+            let address = forwarded_for.or_else(|| Caller::address(&extensions));
             let subject = Arc::new(LibraryCall::new(importance.user.clone(), extensions.remove()));
             let call = AdmittedCall {
                 library: self.clone(),
@@ -155,16 +163,20 @@ impl Library {
                 rank,
                 effect,
                 timeout,
+                deadline: started + timeout,
                 subject: subject.clone(),
             };
 
             let work = std::pin::pin!(work(call));
             let work = waiting(Wait::Forward, work);
-            let work = self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), work).about(&*subject);
+            let work = self.edge.measure(method, started, sent_by, trace_of(&metadata), work).about(&*subject);
             timeout_at(started + timeout, work).await.unwrap_or_else(|| Err(effect.too_late(UNANSWERED, UNCONFIRMED)))
         }
         .await;
 
+        if sent_by == SentBy::Node {
+            return result.map(Response::new).map_err(|error| to_status(&error));
+        }
         if let Err(error) = &result {
             self.edge.hold_back(error, rank, started + timeout).await;
         }
@@ -177,6 +189,35 @@ impl Library {
 }
 
 impl AdmittedCall {
+    /// The state that all services share.
+    pub fn edge(&self) -> &Edge {
+        &self.library.edge
+    }
+
+    /// The time until the deadline.
+    pub fn time_left(&self) -> Duration {
+        self.deadline.saturating_duration_since(self.edge().clock().now())
+    }
+
+    /// The class, the end user, the trace and the newest seen version, as metadata of a call to another node.
+    pub fn onward_metadata(&self) -> MetadataMap {
+        let Importance { class, user, .. } = &self.importance;
+        let trace = Stopwatch::current_trace().map(|trace| trace.to_string());
+
+        let mut metadata = MetadataMap::new();
+        metadata.insert(Timestamp::SEEN_HEADER, self.edge().clock().newest_seen().0.into());
+        for (name, text) in [
+            (CLASS_HEADER, class.map(Class::as_str)),
+            (USER_HEADER, user.as_deref()),
+            (TraceParent::HEADER, trace.as_deref()),
+        ] {
+            if let Some(text) = text {
+                metadata.insert(name, percent_encoded(text.as_bytes()).parse().expect("encoded text is ASCII"));
+            }
+        }
+        metadata
+    }
+
     /// A handle to the orders, on behalf of the caller.
     pub async fn orders(&self) -> Result<Orders> {
         let Importance { class, user, .. } = &self.importance;

@@ -25,6 +25,7 @@
 //! Administrative calls (`admin`, `cluster` and others) are admitted in the same way and go to `control`. `orders`
 //! and `queue` have the same port, but reach the tables through a client, as applications do (`library`). The port also
 //! serves grpc.health.v1, reflection, and the traffic between nodes, which the module `node` handles.
+//! `orders_forwarding` sends a change of an order whole to its leader, with the metadata of `forwarded`.
 //!
 //! The HTTP port calls the same services through `in_process`, and `idempotency` gives request ids to its writes.
 //!
@@ -32,7 +33,7 @@
 //! call [`Grpc::drain`], which refuses new calls and waits for those in flight, and [`Grpc::close`], which ends the
 //! connections.
 //!
-//! Routing and retries are not done here, but by the node and the client.
+//! All other routing and retries are done by the node and the client.
 
 mod addressed;
 mod admin;
@@ -51,6 +52,7 @@ mod entry_point;
 mod explain;
 mod follow;
 mod former_names;
+mod forwarded;
 mod grpc;
 mod guard;
 mod idempotency;
@@ -66,6 +68,7 @@ pub mod metrics;
 mod mirror;
 mod orders;
 mod orders_expiry;
+mod orders_forwarding;
 mod outbound;
 mod parts;
 mod pipeline;

@@ -3,7 +3,7 @@
 //! If a call is not completed in time, it may be half done. Repeating it with the same request id completes it.
 
 use tonic::{Request, Response, Status};
-use trivet_base::types::{Answer, Error, Result};
+use trivet_base::types::{Answer, Attempts, Error, Result};
 use trivet_client::orders::schema::{ORDERS, ORDERS_BY_USER, PRODUCTS, USER_STATS};
 use trivet_client::orders::{
     self, ArchiveParams, Checkout, ListParams, NewOrder, OwnFields, ReadParams, Steps, TransitionParams, Update,
@@ -12,9 +12,11 @@ use trivet_wire::proto::orders::v1::{self, orders_server};
 use trivet_wire::{max_source_age, to_status};
 
 use super::deadline::Effect;
+use super::forwarded::ForwardedCall;
 use super::idempotency::{IdSource, key_beside_id, owner_of_key};
 use super::library::{AdmittedCall, Library};
 use super::metrics::Method;
+use super::orders_forwarding::{OrderChange, forward};
 
 /// Runs the library of orders for callers in other languages.
 pub struct Orders(pub Library);
@@ -43,6 +45,42 @@ impl Orders {
             work(call.orders().await?.with_id_owner(owner?.as_deref()), params).await.map(A::from)
         };
         self.0.call(method, effect, metadata, extensions, answer).await
+    }
+
+    /// Like [`Orders::call`], for a call that the leader of its order serves if it can.
+    async fn change<Q, W, B, F>(
+        &self,
+        method: Method,
+        request: Request<Q>,
+        work: impl FnOnce(orders::Orders, W) -> F,
+    ) -> Result<Response<Q::Reply>, Status>
+    where
+        Q: OrderChange<Reply: From<Answer<B>>>,
+        W: TryFrom<Q, Error = Error>,
+        F: Future<Output = Result<Answer<B>>>,
+    {
+        let (metadata, mut extensions, change) = request.into_parts();
+        let forwarded = ForwardedCall::read(&metadata, &extensions).map_err(|error| to_status(&error))?;
+        let may_forward = forwarded.is_none();
+        let owner = match forwarded {
+            Some(forwarded) => Ok(extensions.get_or_insert(forwarded).id_owner.clone()),
+            None => owner_of_key(&extensions),
+        };
+
+        let answer = |mut call: AdmittedCall| async move {
+            call.subject.note_place(ORDERS.to_owned(), Some(change.order_id().to_owned()));
+            let owner = owner?;
+            let mut attempts = Attempts::default();
+            if may_forward && let Some(reply) = forward(&mut call, &change, owner.as_deref(), &mut attempts).await? {
+                return Ok(reply);
+            }
+
+            let params = W::try_from(change)?;
+            let orders = call.orders().await.map_err(|error| attempts.last_word(error))?;
+            let result = work(orders.with_id_owner(owner.as_deref()), params).await;
+            result.map(Q::Reply::from).map_err(|error| attempts.last_word(error))
+        };
+        self.0.call(method, Effect::Change, metadata, extensions, answer).await
     }
 
     /// Makes the `Idempotency-Key` of an HTTP call its request id. `name` is the path of that `field` in ProtoJSON.
@@ -108,8 +146,7 @@ impl orders_server::Orders for Orders {
     ) -> Result<Response<v1::TransitionResponse>, Status> {
         self.identify(&mut request, "requestId", |message| Some(&mut message.request_id))?;
         let work = async |orders: orders::Orders, params: TransitionParams| orders.transition(&params).await;
-        let place = (ORDERS, Some(request.get_ref().order_id.clone()));
-        self.call(Method::Transition, Effect::Change, place, request, work).await
+        self.change(Method::Transition, request, work).await
     }
 
     async fn update_order(
@@ -118,8 +155,7 @@ impl orders_server::Orders for Orders {
     ) -> Result<Response<v1::UpdateOrderResponse>, Status> {
         self.identify(&mut request, "requestId", |message| Some(&mut message.request_id))?;
         let work = async |orders: orders::Orders, update: Update| orders.update(&update).await;
-        let place = (ORDERS, Some(request.get_ref().order_id.clone()));
-        self.call(Method::UpdateOrder, Effect::Change, place, request, work).await
+        self.change(Method::UpdateOrder, request, work).await
     }
 
     async fn get_steps(&self, request: Request<v1::GetStepsRequest>) -> Result<Response<v1::StepsResponse>, Status> {

@@ -5,12 +5,14 @@ use std::collections::BTreeMap;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
+use trivet::wire::proto::orders::v1::TransitionRequest;
+use trivet::wire::proto::orders::v1::orders_client::OrdersClient;
 use trivet::wire::proto::v1::RequestId;
 use trivet::wire::proto::v1::kv_client::KvClient;
 
 use super::Secured;
 use super::approvals::log_in;
-use crate::harness::{increment, now_ms};
+use crate::harness::{Cluster, Node, eventually, increment, now_ms, refused};
 
 /// The files with the secrets of the token `shop`, the user `shop`, and the token `till`.
 const CALLERS: [&str; 3] = ["shop", "login", "till"];
@@ -90,5 +92,64 @@ async fn callers_submit_and_move_orders_with_the_same_key() {
             let moved = call(caller, "2", "Transition", step(to)).await;
             assert_eq!(moved["repeated"], repeated, "{caller}: {moved}");
         }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice owners"]
+async fn a_forwarded_change_of_an_order_keeps_the_keys_the_rights_and_the_audit_record_of_its_caller() {
+    let cluster = Secured::prepare(Cluster::of_nodes(3, Node::relax_timers)).start();
+    let shop = cluster.token("shop", "admin");
+    cluster.token("till", "admin");
+    let viewer = cluster.token("looker", "viewer");
+    for line in ["order setup --shards 1", "cluster balance --wait 60s", "cluster pause", "auth audit --writes orders"]
+    {
+        cluster.admin(line);
+    }
+    let order = json!({ "businessKey": "cart", "userId": "42", "amount": "5" });
+    let created = post(&cluster, "shop", "create", "/trivet.orders.v1.Orders/CreateOrder", order).await;
+    let id = &created["order"]["orderId"];
+
+    let bearer = format!("authorization: Bearer {shop}\r\n");
+    let forwarded = async || {
+        let (_, metrics) = cluster.http(true, "GET /metrics", &bearer, "").await;
+        metrics.lines().find(|line| line.starts_with("trivet_order_calls_forwarded_total")).map(str::to_owned)
+    };
+    let (shard, ..) = cluster.client(&shop).await.locate("orders", b"any").expect("a shard");
+    eventually("node 1 forwards", || async {
+        cluster.run(&format!("--cert tls shard transfer {} --to 2", shard.0));
+        let before = forwarded().await;
+        let update = json!({ "orderId": id, "who": "w", "fields": "{\"gift\":true}" });
+        let answer = post(&cluster, "shop", "gift", "/trivet.orders.v1.Orders/UpdateOrder", update).await;
+        (forwarded().await != before).then_some(()).ok_or(answer)
+    })
+    .await;
+
+    let before = forwarded().await;
+    let step = async |caller, to: &str| {
+        let body = json!({ "orderId": id, "to": format!("ORDER_STATUS_{to}"), "who": "w" });
+        post(&cluster, caller, "same", "/trivet.orders.v1.Orders/Transition", body).await
+    };
+    assert_eq!(step("looker", "PAID").await["reason"], "PERMISSION_DENIED");
+    for repeated in [false, true] {
+        for (caller, to) in [("shop", "PAID"), ("till", "SHIPPED")] {
+            let moved = step(caller, to).await;
+            assert_eq!(moved["repeated"], repeated, "{caller}: {moved}");
+        }
+    }
+    assert_ne!(forwarded().await, before);
+
+    let logs = [1, 2, 3].map(|node| cluster.read(&format!("node{node}/audit.log"))).concat();
+    let records = logs.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok());
+    let steps = records
+        .filter(|record| record["event"] == "change" && record["method"] == "/trivet.orders.v1.Orders/Transition");
+    let callers: Vec<Value> = steps.map(|record| record["caller"].clone()).collect();
+    assert_eq!(callers, ["token:shop", "token:till", "token:shop", "token:till"]);
+
+    // Only a node may say that it has checked the caller.
+    for token in [&viewer, &shop] {
+        let mut request = tonic::Request::new(TransitionRequest::default());
+        request.metadata_mut().insert("trivet-forwarded-for", "127.0.0.1".parse().expect("ASCII"));
+        refused(OrdersClient::new(cluster.channel(2, token).await).transition(request).await, "PERMISSION_DENIED");
     }
 }

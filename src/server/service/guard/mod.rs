@@ -40,6 +40,7 @@ use self::record::{Access, MethodRecord};
 use self::rights::{RECORDED_MAX, RightsScope};
 use super::edge::Edge;
 use super::explain::unknown_service;
+use super::forwarded::{FORWARDED_METHODS, ForwardedCall};
 use super::inbound::{BodyReader, MessageShape, PREFIX_BYTES, Reservation};
 use super::parts::Caller;
 
@@ -82,8 +83,12 @@ impl GrpcGuard {
         let permit = Arc::new(Permit::new(self.keeper, caller.peer.clone(), method, authorization));
         caller.permit = Some(permit.clone());
 
+        let is_forwarded =
+            FORWARDED_METHODS.contains(&method) && ForwardedCall::is_claimed(request.headers(), request.extensions());
         let mut change = None;
         match access {
+            // The forwarding node has checked the rights of its caller, and has written the audit log.
+            _ if is_forwarded => permit.admit_node()?,
             Access::Open => drop(message(&self.edge, &mut request, OPEN_BYTES_MAX).await?),
             Access::Nodes => permit.admit_node()?,
             Access::Identity | Access::Rows => permit.admit().await?,
