@@ -6,6 +6,7 @@ db.table("carts").get("42")
 """
 
 from trivet import aio
+from trivet._core.slots import beside
 from trivet._sync._batch import Batch, TableBatch, Transaction
 from trivet._sync._client import Client, connect
 from trivet._sync._leases import HeldLease, Leases
@@ -132,5 +133,6 @@ __all__ = [
     "Watch",
     "Written",
     "aio",
+    "beside",
     "connect",
 ]

@@ -73,3 +73,4 @@ export type { Bounds, Condition, FieldTest, Operation, Patch, Tests } from "./ro
 export type { CheckOptions, Verdict } from "./rules/check.js";
 export type { SwitchOptions } from "./rules/switch.js";
 export type { CreateTableOptions, CreateViewOptions, TableSettings } from "./schema.js";
+export { beside } from "./slots.js";

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import * as grpc from "@grpc/grpc-js";
 import { loadSync } from "@grpc/proto-loader";
 
-const SERVICES = loadSync(["trivet/v1/admin.proto", "trivet/queue/v1/queue.proto"], {
+const SERVICES = loadSync(["trivet/v1/admin.proto", "trivet/queue/v1/queue.proto", "trivet/orders/v1/orders.proto"], {
   includeDirs: [process.env.TRIVET_PROTO ?? ""],
   longs: String,
 });

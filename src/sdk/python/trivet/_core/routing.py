@@ -1,10 +1,10 @@
 """Guesses the shard of a key and its leader. Nodes forward calls, so a wrong guess costs only a hop."""
 
 import math
-import zlib
 from bisect import bisect_right
 
 from trivet._core.options import Level
+from trivet._core.slots import slot, slot_of_partition
 from trivet._proto import admin, kv
 
 # While a shard fails, one read in this time tries it again.
@@ -68,16 +68,26 @@ class ShardMap:
         if key is None or table in self._views:
             return table
         if hashed:
-            tag, closed, _ = key.partition(b"{")[2].partition(b"}")
-            position = (zlib.crc32(tag if closed and tag else key) >> 16).to_bytes(2, "big")
+            position = slot(key).to_bytes(2, "big")
         else:
             position = key.replace(b"\0", b"\0\xff") + b"\0\x01"
         return shards[max(bisect_right(starts, position) - 1, 0)]
+
+    def locate_partition(self, table: str, text: str) -> Place:
+        """The place of a view's rows for this value, or of the keys of a hash table that lie beside them."""
+        entry = self._tables.get(table)
+        if entry is None:
+            return table
+        _, starts, shards = entry
+        return shards[max(bisect_right(starts, slot_of_partition(text).to_bytes(2, "big")) - 1, 0)]
 
     def note(self, place: Place, header: kv.Header) -> None:
         """Learns from the answer to a call for this place."""
         if header.shard != place and (isinstance(place, int) or place not in self._tables):
             self.outdated = True
+        # Another shard can answer for an order, such as one of the archive.
+        if isinstance(place, int):
+            place = header.shard
         if header.role == kv.ROLE_LEADER and (len(self.leaders) < ENTRIES_MAX or place in self.leaders):
             self.leaders[place] = header.node
 

@@ -1,4 +1,4 @@
-"""The orders service."""
+"""The orders service. Each call prefers the node that leads its rows, and any other node can serve it too."""
 
 import uuid
 from collections.abc import Iterable, Mapping
@@ -6,10 +6,11 @@ from datetime import datetime
 from decimal import Decimal
 from functools import partial
 
-from trivet._core import decode, documents, inputs, methods
+from trivet._core import decode, documents, inputs, methods, slots
 from trivet._core.inputs import OMITTED, Money, Omitted, Seconds
+from trivet._core.routing import Place
 from trivet._proto import orders
-from trivet.aio._core import LOG
+from trivet.aio._core import LOG, Core
 from trivet.aio._pages import Pages
 from trivet.aio._reading import Reader
 from trivet.errors import Conflict, LowBalance, NotFound, OutOfStock
@@ -22,6 +23,14 @@ Items = Mapping[str, int] | Iterable[Item]
 
 class Orders(Reader):
     """Orders, in the tables that `trivet order setup` creates. An amount is a `Decimal`, a text or an integer."""
+
+    def key_for(self, user: str, key: str) -> str:
+        """Derives a business key that is stored beside the user's orders, so that one Raft group creates the order.
+
+        The same arguments always give the same key, and different ones never do. The result is another business key
+        than `key`: use it only for carts that were never submitted under `key`.
+        """
+        return slots.business_key(inputs.text("the user", user), inputs.text("the business key", key))
 
     async def create(
         self,
@@ -40,7 +49,7 @@ class Orders(Reader):
         order with other content. `request_id` identifies the request across processes.
         """
         request = _submission(key, user, amount, items, fields, created, request_id)
-        return _placed(request, await self._cores.current().call(methods.CREATE_ORDER, request, self._origin))
+        return await self._submit(request)
 
     async def create_credit_note(
         self,
@@ -56,7 +65,7 @@ class Orders(Reader):
         """Like `create`, but the shop owes the amount to the user. The order has it as its `credit`."""
         request = _submission(key, user, amount, items, fields, created, request_id)
         request.credit, request.amount = request.amount, ""
-        return _placed(request, await self._cores.current().call(methods.CREATE_ORDER, request, self._origin))
+        return await self._submit(request)
 
     async def checkout(
         self,
@@ -90,8 +99,10 @@ class Orders(Reader):
             delay = inputs.millis("the delay of a job", delays.get(name, 0))
             request.jobs.add(queue=inputs.text("the name of a queue", name), body=inputs.value(body), delay_ms=delay)
         core = self._cores.current()
+        # The stock of the first product coordinates the transaction, unless the node knows a better seller.
+        first = min((item.product_id.encode() for item in request.order.items), default=None)
         try:
-            answer = await core.call(methods.CHECKOUT, request, self._origin)
+            answer = await core.call(methods.CHECKOUT, request, self._origin, core.map.locate("product_stock", first))
         finally:
             core.forget([("product_stock", item.product_id.encode()) for item in request.order.items])
             core.forget([("user_balances", user.encode())])
@@ -131,7 +142,8 @@ class Orders(Reader):
             if_version=None if if_version is OMITTED else inputs.integer("if_version", if_version),
             request_id=_request_id(request_id),
         )
-        answer = await self._cores.current().call(methods.TRANSITION, request, self._origin)
+        core = self._cores.current()
+        answer = await core.call(methods.TRANSITION, request, self._origin, _place_of_order(core, order_id))
         return decode.order(answer.order, answer.version, repeated=answer.repeated)
 
     async def update(
@@ -164,7 +176,8 @@ class Orders(Reader):
             if_version=None if if_version is OMITTED else inputs.integer("if_version", if_version),
             request_id=_request_id(request_id),
         )
-        answer = await self._cores.current().call(methods.UPDATE_ORDER, request, self._origin)
+        core = self._cores.current()
+        answer = await core.call(methods.UPDATE_ORDER, request, self._origin, _place_of_order(core, order_id))
         return decode.order(answer.order, answer.version, archived=answer.archived, repeated=answer.repeated)
 
     async def steps(self) -> dict[str, StepRule]:
@@ -191,8 +204,10 @@ class Orders(Reader):
     async def get(self, order_id: str) -> Order | None:
         """Reads an order with its trace, also from the archive. `None` if there is none."""
         build = partial(orders.GetOrderRequest, order_id=inputs.text("the id of the order", order_id))
+        core = self._cores.current()
+        place = _place_of_order(core, order_id)
         try:
-            answer = await self._read(self._cores.current(), methods.GET_ORDER, build, self._level)
+            answer = await self._read(core, methods.GET_ORDER, build, self._level, place)
         except NotFound as error:
             if error.reason != "UNKNOWN_DOCUMENT":
                 raise
@@ -220,7 +235,9 @@ class Orders(Reader):
 
         async def fetch(cursor: bytes, limit: int) -> tuple[list[Order], bytes | None]:
             build = partial(request, page_token=cursor, page_size=min(limit, PAGE_MAX))
-            page = await self._read(self._cores.current(), methods.LIST_ORDERS, build, self._level)
+            core = self._cores.current()
+            place = core.map.locate_partition("orders_by_user", user)
+            page = await self._read(core, methods.LIST_ORDERS, build, self._level, place)
             return [decode.order(listed.order, listed.version) for listed in page.orders], page.page_token or None
 
         return Pages(fetch, limit, cursor)
@@ -228,7 +245,9 @@ class Orders(Reader):
     async def stats(self, user: str, *, with_archived: bool = False) -> UserStats:
         """Returns the number and the total amount of a user's orders."""
         build = partial(orders.UserStatsRequest, user_id=inputs.text("the user", user), with_archived=with_archived)
-        answer = await self._read(self._cores.current(), methods.USER_STATS, build, self._level)
+        core = self._cores.current()
+        place = core.map.locate_partition("orders_by_user" if with_archived else "user_stats", user)
+        answer = await self._read(core, methods.USER_STATS, build, self._level, place)
         first = decode.moment(answer.first_ms) if answer.HasField("first_ms") else None
         last = decode.moment(answer.last_ms) if answer.HasField("last_ms") else None
         credited, net = decode.amount(answer.credited), decode.amount(answer.net)
@@ -237,14 +256,25 @@ class Orders(Reader):
     async def product(self, product_id: str) -> Product | None:
         """Reads a product from the view `products`. `None` if there is none."""
         build = partial(orders.GetProductRequest, product_id=inputs.text("the id of the product", product_id))
+        core = self._cores.current()
+        place = core.map.locate_partition("products", product_id)
         try:
-            answer = await self._read(self._cores.current(), methods.GET_PRODUCT, build, self._level)
+            answer = await self._read(core, methods.GET_PRODUCT, build, self._level, place)
         except NotFound as error:
             if error.reason != "UNKNOWN_DOCUMENT":
                 raise
             return None
         base, spec, price = (documents.parse(part or "null") for part in (answer.base, answer.spec, answer.price))
         return Product(answer.product_id, base, spec, price, answer.version)
+
+    async def _submit(self, request: orders.CreateOrderRequest) -> Order:
+        core = self._cores.current()
+        place = core.map.locate_partition("orders", request.user_id)
+        return _placed(request, await core.call(methods.CREATE_ORDER, request, self._origin, place))
+
+
+def _place_of_order(core: Core, order_id: str) -> Place:
+    return core.map.locate("orders", order_id.encode())
 
 
 def _status(name: str) -> str:
@@ -279,9 +309,10 @@ def _submission(
     created: datetime | None,
     request_id: str | None,
 ) -> orders.CreateOrderRequest:
+    key = inputs.text("the business key", key)
     request = orders.CreateOrderRequest(
-        request_id=_request_id(request_id),
-        business_key=inputs.text("the business key", key),
+        request_id=slots.new_request_id(key) if request_id is None else inputs.text("request_id", request_id),
+        business_key=key,
         user_id=inputs.text("the user", user),
         amount=inputs.money("amount", amount),
         fields=_fields(fields),

@@ -1,12 +1,11 @@
 // Orders as plain values. docs/build/orders.md describes their life.
 
-import { randomUUID } from "node:crypto";
-
 import * as check from "../check.js";
 import { Conflict } from "../errors.js";
 import type { CreateOrderRequestInit, Order as OrderMessage } from "../generated/messages.js";
 import { Decimal } from "../rows/decimal.js";
 import { parseJson, serializable, toJson } from "../rows/json.js";
+import { newRequestId } from "./keys.js";
 
 const STATUSES = ["awaiting_payment", "paid", "shipped", "completed", "cancelled", "refunding", "refunded"] as const;
 
@@ -188,9 +187,10 @@ export function orderMessage(order: NewOrder<string | Decimal>, further: readonl
     "requestId",
     ...further,
   ]);
+  const businessKey = check.name("key", order.key);
   return {
-    requestId: check.name("requestId", order.requestId ?? randomUUID()),
-    businessKey: check.name("key", order.key),
+    requestId: check.name("requestId", order.requestId ?? newRequestId(businessKey)),
+    businessKey,
     userId: check.name("user", order.user),
     amount: money("amount", order.amount),
     items: check.list("items", order.items ?? []).map((item) => {

@@ -19,8 +19,11 @@ import { parseJson, serializable } from "../rows/json.js";
 import { bounded, checkBound } from "../rows/source-age.js";
 import type { Store } from "../rows/store.js";
 import { encodeValue } from "../rows/values.js";
+import { slotOf, slotOfPartition } from "../slots.js";
 import type { Effect } from "../transport/retry.js";
+import type { Place } from "../transport/slot-map.js";
 import type { Method } from "../wire/codec.js";
+import { businessKey } from "./keys.js";
 import {
   fieldsJson,
   LowBalance,
@@ -119,6 +122,15 @@ export class Orders {
     private readonly scope: Scope,
   ) {}
 
+  /**
+   * Derives a business key that is stored beside the user's orders, so that one Raft group creates the order. The same
+   * arguments always give the same key, and different ones never do. The result is another business key than `key`:
+   * use it only for carts that were never submitted under `key`.
+   */
+  keyFor(user: string, key: string): string {
+    return businessKey(check.name("user", user), check.name("key", key));
+  }
+
   /** Creates an order, or returns the one with this business key. Throws `AlreadyExists` if that has other content. */
   async create(order: NewOrder<string | Decimal>, options?: CallOptions): Promise<PlacedOrder> {
     return this.submit(orderMessage(order, []), options);
@@ -153,7 +165,11 @@ export class Orders {
       for (const [table, key] of written) this.store.forget(table, key);
     };
     const scope = narrow(this.scope, options, CALL);
-    const response = await this.call(scope, OrdersService.Checkout, request, "idempotent").catch((error: unknown) => {
+    // The stock of the first product coordinates the transaction, unless the node knows a better seller.
+    const [first = ""] = (request.order.items ?? []).map(({ productId }) => productId).sort();
+    const stock = { table: "product_stock", slot: slotOf(first) };
+    const answer = this.call(scope, OrdersService.Checkout, request, "idempotent", stock);
+    const response = await answer.catch((error: unknown) => {
       forget();
       throw error;
     });
@@ -170,7 +186,7 @@ export class Orders {
     check.entries("the options with who", options);
     const scope = narrow(this.scope, options, CHANGE);
     const request = { ...changeMessage(orderId, options), to: statusNumber(to) };
-    const response = await this.call(scope, OrdersService.Transition, request, "idempotent");
+    const response = await this.call(scope, OrdersService.Transition, request, "idempotent", placeOfOrder(orderId));
     return orderOf(required(response.order, "order"), response.version, false, response.repeated);
   }
 
@@ -190,7 +206,7 @@ export class Orders {
       refund: check.optional(money, "refund", options.refund),
       fields: fieldsJson(options.fields),
     };
-    const response = await this.call(scope, OrdersService.UpdateOrder, request, "idempotent");
+    const response = await this.call(scope, OrdersService.UpdateOrder, request, "idempotent", placeOfOrder(orderId));
     return orderOf(required(response.order, "order"), response.version, response.archived, response.repeated);
   }
 
@@ -219,7 +235,8 @@ export class Orders {
   async get(orderId: string, options?: LevelOptions): Promise<Order | null> {
     const scope = narrow(this.scope, options, LEVEL);
     const request = { orderId: check.name("the id of an order", orderId), level: bounded(scope, scope.level) };
-    const response = await this.call(scope, OrdersService.GetOrder, request, "read").catch(nullIfUnknown);
+    const place = placeOfOrder(orderId);
+    const response = await this.call(scope, OrdersService.GetOrder, request, "read", place).catch(nullIfUnknown);
     return response && orderOf(required(response.order, "order"), response.version, response.archived);
   }
 
@@ -239,6 +256,7 @@ export class Orders {
         OrdersService.ListUserOrders,
         { ...request, pageToken, pageSize: pageSize(left, PAGE_MAX) },
         "read",
+        { table: "orders_by_user", slot: slotOfPartition(userId) },
       );
       if (page.unreadable > 0)
         this.store.core.warn(
@@ -265,6 +283,7 @@ export class Orders {
       OrdersService.UserStats,
       request,
       "read",
+      { table: withArchived ? "orders_by_user" : "user_stats", slot: slotOfPartition(userId) },
     );
     return { orders, spent, credited, net, firstMs, lastMs };
   }
@@ -273,7 +292,8 @@ export class Orders {
   async product(productId: string, options?: LevelOptions): Promise<Product | null> {
     const scope = narrow(this.scope, options, LEVEL);
     const request = { productId: check.name("the id of a product", productId), level: bounded(scope, scope.level) };
-    const found = await this.call(scope, OrdersService.GetProduct, request, "read").catch(nullIfUnknown);
+    const place = { table: "products", slot: slotOfPartition(productId) };
+    const found = await this.call(scope, OrdersService.GetProduct, request, "read", place).catch(nullIfUnknown);
     const parse = (json: string | undefined): unknown => (json === undefined ? undefined : parseJson(json));
     return (
       found &&
@@ -290,7 +310,8 @@ export class Orders {
   /** @internal */
   private async submit(request: CreateOrderRequestInit, options: CallOptions | undefined): Promise<PlacedOrder> {
     const scope = narrow(this.scope, options, CALL);
-    return this.placed(request, await this.call(scope, OrdersService.CreateOrder, request, "idempotent"));
+    const place = { table: "orders", slot: slotOfPartition(request.userId ?? "") };
+    return this.placed(request, await this.call(scope, OrdersService.CreateOrder, request, "idempotent", place));
   }
 
   /** @internal */
@@ -310,13 +331,21 @@ export class Orders {
     method: Method<Request, Response>,
     request: NoInfer<Request>,
     effect: Effect,
+    place?: Place,
   ): Promise<Response> {
     const classed: Scope = effect === "read" ? scope : { ...scope, class: scope.class ?? "critical" };
-    const response = await this.store.core.unary(classed, method, request, { effect });
+    const spread = effect === "read" && (scope.level?.maxAgeMs ?? scope.level?.any) !== undefined;
+    const response = await this.store.core.unary(classed, method, request, { effect, place, spread });
+
+    if (place && response.header) this.store.core.nodes.learnPlace(place, response.header);
     this.store.core.observe(response.header);
     if (effect === "read") checkBound(scope, response.header);
     return response;
   }
+}
+
+function placeOfOrder(orderId: string): Place {
+  return { table: "orders", slot: slotOf(orderId) };
 }
 
 function changeMessage(orderId: string, options: TransitionOptions): Omit<TransitionRequestInit, "to"> {

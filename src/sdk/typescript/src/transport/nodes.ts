@@ -1,7 +1,7 @@
 // Selects the node for each attempt.
 //
 // The client connects only to its endpoints, since every node forwards calls. It prefers the endpoint that led the
-// table's shard in the latest answer, which saves that hop.
+// table's shard in the latest answer, which saves that hop. Order calls prefer the leader of their slot.
 
 import { failure, type TrivetError } from "../errors.js";
 import { ClusterService, type Header, type RuleSet } from "../generated/messages.js";
@@ -9,6 +9,7 @@ import { clearInterval, Notifier, now, setInterval } from "../time.js";
 import { EMPTY } from "../wire/codec.js";
 import type { Endpoint, Identity } from "./connection.js";
 import { Link } from "./link.js";
+import { type Place, ROLE_LEADER, SlotMap } from "./slot-map.js";
 
 /** Interval at which broken links are connected again while the client is idle. */
 const RECONNECT_EVERY_MS = 500;
@@ -17,12 +18,15 @@ const LOOK_EVERY_MS = 50;
 const TOPOLOGY_TIMEOUT_MS = 5000;
 /** Maximum number of tables whose leader is remembered. */
 const LEADERS_MAX = 4096;
-const ROLE_LEADER = 1;
+/** Shortest time between two fetches of an outdated map of slots. */
+const TOPOLOGY_EVERY_MS = 5000;
 
 /** Where an attempt should go. */
 export interface Route {
   /** The table whose leader is preferred. */
   readonly table?: string | undefined;
+  /** The slot whose leader is preferred. */
+  readonly place?: Place | undefined;
   /** Whether any replica can answer, so that the calls are spread over all nodes. */
   readonly spread?: boolean | undefined;
 }
@@ -32,6 +36,8 @@ export class Nodes {
   private readonly settled = new Notifier();
   private readonly linksById = new Map<number, Link>();
   private readonly leaders = new Map<string, Link>();
+  private readonly slots = new SlotMap();
+  private nextTopology = 0;
   /** The index of the link for calls without a preference. It stays the same, so that calls share messages. */
   private home: number;
   private turn = 0;
@@ -48,7 +54,7 @@ export class Nodes {
 
   /** The best link that is up, if any. `avoid` has failed the previous attempt. */
   choose(route: Route, avoid: Link | undefined, time: number): Link | undefined {
-    const leader = route.table === undefined || route.spread ? undefined : this.leaders.get(route.table);
+    const leader = route.spread ? undefined : this.leaderOf(route);
     if (leader?.isUp && leader !== avoid && !leader.isSuspect(time)) return leader;
     const first = avoid ? this.links.indexOf(avoid) + 1 : route.spread ? this.turn++ : this.home;
     let suspect: Link | undefined;
@@ -86,8 +92,19 @@ export class Nodes {
     this.leaders.set(table, link);
   }
 
+  /** Notes who has answered a call for a slot. */
+  learnPlace(place: Place, header: Header): void {
+    // Through a single address or through proxies, there is no node to choose.
+    if (this.linksById.size === 0 || this.slots.note(place, header) || now() < this.nextTopology) return;
+
+    this.nextTopology = now() + TOPOLOGY_EVERY_MS;
+    const link = this.choose({}, undefined, now());
+    if (link) void this.identify(link);
+  }
+
   /** Notes that a link has failed a call, so that the next calls begin at another one. */
-  doubt(link: Link, { table }: Route): void {
+  doubt(link: Link, { table, place }: Route): void {
+    if (place && this.leaderOf({ place }) === link) this.slots.forget(place);
     if (table !== undefined && this.leaders.get(table) === link) this.leaders.delete(table);
     if (this.links[this.home] === link) this.home = (this.home + 1) % this.links.length;
   }
@@ -102,12 +119,18 @@ export class Nodes {
     for (const link of this.links) link.connectIfDue(now());
   };
 
+  private leaderOf({ table, place }: Route): Link | undefined {
+    if (table !== undefined) return this.leaders.get(table);
+    const node = place && this.slots.leaderOf(place);
+    return node === undefined ? undefined : this.linksById.get(node);
+  }
+
   private unreachable(): TrivetError {
     const causes = this.links.map(({ error, endpoint }) => error?.message ?? `${endpoint.address} does not answer`);
     return failure("NOT_READY", `no node can be reached: ${causes.join("; ")}. Start a node, or check the endpoints`);
   }
 
-  /** Finds the id of a link's node. Behind a proxy there is none, and calls are forwarded. */
+  /** Fetches the map of slots and the id of a link's node. A proxy has no id, and calls are forwarded. */
   private async identify(link: Link): Promise<void> {
     const call = {
       writes: false,
@@ -116,6 +139,7 @@ export class Nodes {
       headers: <T>(metadata: T): T => metadata,
     };
     const topology = await link.unary(ClusterService.Topology, EMPTY, call).catch(() => undefined);
+    if (topology) this.slots.learn(topology);
     const node = topology?.nodes.find(({ address }) => link.hasAddress(address));
     if (node) this.linksById.set(node.id, link);
   }
