@@ -66,6 +66,7 @@ mod moments;
 mod monitoring;
 mod names;
 mod near_cache;
+mod order_forwarding;
 mod order_imports;
 mod order_placement;
 mod orders;
