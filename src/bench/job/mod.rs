@@ -116,7 +116,7 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
     let unpaid: Vec<&str> = unpaid.split_whitespace().collect();
 
     let addresses = global.endpoints.iter().filter(|address| !address.is_empty());
-    let connections = try_join_all(addresses.map(|address| OrderConnection::open(address, global))).await?;
+    let connections = OrderConnection::open_all(addresses.collect(), global).await?;
     if connections.is_empty() {
         return Err(Stop::usage("--endpoints is empty: name at least one node"));
     }
