@@ -340,6 +340,19 @@ def test_values_may_be_dataclasses_dates_and_uuids(table):
     )
 
 
+def test_a_table_gets_and_loses_a_family_and_an_owner(db, name, monkeypatch):
+    other = db.create_table(f"{name}-other").name
+    db.create_table(name, beside=other, owner="user")
+    info = db.describe_table(name)
+    assert (info.owner, info.family) == ("user", (name, other))
+    info = db.alter_table(name, beside="", owner="")
+    assert (info.owner, info.family) == (None, ())
+
+    monkeypatch.setattr("trivet._core.definitions.LOCALITY_LEVEL", 1_000)
+    with pytest.raises(trivet.Invalid, match="cluster upgrade"):
+        db.alter_table(name, owner="user")
+
+
 def test_a_row_can_escape_the_default_ttl(db, name):
     table = db.create_table(name, default_ttl=600)
     assert table.update("k", lambda _: 1).expires == table.get("k").expires is not None

@@ -178,6 +178,8 @@ class TableInfo:
     is_view: bool
     group_delimiter: str | None = None
     read_replicas: int = 0
+    owner: str | None = None
+    family: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

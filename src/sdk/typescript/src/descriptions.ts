@@ -21,6 +21,10 @@ export interface TableInfo {
   readonly readReplicas: number;
   readonly historyMs: number;
   readonly defaultTtlMs: number | undefined;
+  /** The path of the field that names the owner of a document. Missing if the table has no owner. */
+  readonly owner?: string;
+  /** The tables of its family, including itself. Missing if it has no family. */
+  readonly family?: string[];
 }
 
 /** Describes a view. */
@@ -81,6 +85,8 @@ export function tableOf(table: TableMessage): TableInfo {
     readReplicas,
     historyMs,
     defaultTtlMs,
+    ...(table.owner ? { owner: table.owner } : {}),
+    ...(table.family.length > 0 ? { family: table.family } : {}),
   };
 }
 

@@ -6,6 +6,7 @@ import * as check from "./check.js";
 import { PARTITIONINGS, type TableInfo, tableOf, type ViewInfo, viewOf } from "./descriptions.js";
 import { failure, hasReason } from "./errors.js";
 import {
+  ClusterService,
   type DescribeViewRequestInit,
   type TableInfo as TableMessage,
   TableService,
@@ -24,7 +25,9 @@ import type { Method } from "./wire/codec.js";
 const SCHEMA_TIMEOUT_MS = 30_000;
 /** Interval at which `createView` looks whether the view is ready. */
 const LOOK_EVERY_MS = 100;
-const SETTINGS = ["replication", "historyMs", "readReplicas", "defaultTtlMs"];
+const SETTINGS = ["replication", "historyMs", "readReplicas", "defaultTtlMs", "beside", "owner"];
+/** The feature level that brought families and owners. */
+const LOCALITY_LEVEL = 5;
 
 /** The settings of a table that can be changed. */
 export interface TableSettings {
@@ -36,6 +39,10 @@ export interface TableSettings {
   readReplicas?: number | undefined;
   /** Time to live of the puts and new counters that name none. 0: none. */
   defaultTtlMs?: number | undefined;
+  /** A hash table whose family this one joins. Empty: none. Needs feature level 5. */
+  beside?: string | undefined;
+  /** The path of the field that names the owner of a document. Empty: none. Needs feature level 5. */
+  owner?: string | undefined;
 }
 
 /** Options of `Schema.createTable`. */
@@ -91,6 +98,7 @@ export abstract class Schema {
       splitPoints: check.list("splitPoints", options.splitPoints ?? []).map(check.key),
       groupDelimiter: check.optional(check.name, "groupDelimiter", options.groupDelimiter),
     };
+    await this.checkLocalityLevel(scope, request);
     try {
       return tableOf(await this.change(scope, TableService.Create, request, mayExist));
     } catch (error) {
@@ -138,7 +146,9 @@ export abstract class Schema {
       ...settingsOf(changes),
       newName: check.optional(check.name, "newName", changes.newName),
     };
-    return tableOf(await this.change(this.schemaScope(options, []), TableService.Alter, request));
+    const scope = this.schemaScope(options, []);
+    await this.checkLocalityLevel(scope, request);
+    return tableOf(await this.change(scope, TableService.Alter, request));
   }
 
   /** Replaces a table by an empty one with the same settings. Its history is lost. */
@@ -251,6 +261,16 @@ export abstract class Schema {
   }
 
   /** @internal */
+  private async checkLocalityLevel(scope: Scope, { beside, owner }: TableSettings): Promise<void> {
+    // A node of an older release would ignore these fields and report success.
+    if (!beside && !owner) return;
+    const { level } = await this.core.unary(scope, ClusterService.Topology, {}, { effect: "read" });
+    if (level >= LOCALITY_LEVEL) return;
+    const text = `families and owners need feature level ${LOCALITY_LEVEL}: run \`trivet cluster upgrade\` first`;
+    throw failure("INVALID_REQUEST", text);
+  }
+
+  /** @internal */
   private change<Request, Response>(
     scope: Scope,
     method: Method<Request, Response>,
@@ -274,16 +294,20 @@ function settingsOf(settings: TableSettings): TableSettings {
     historyMs: check.optional(check.ms, "historyMs", settings.historyMs, 0),
     readReplicas: check.optional(check.count, "readReplicas", settings.readReplicas, 0),
     defaultTtlMs: check.optional(check.ms, "defaultTtlMs", settings.defaultTtlMs, 0),
+    beside: settings.beside === "" ? "" : check.optional(check.name, "beside", settings.beside),
+    owner: settings.owner === "" ? "" : check.optional(check.name, "owner", settings.owner),
   };
 }
 
 /** Compares the kind and the default time to live, and the other settings that the caller names. */
 function differences(table: TableMessage, wanted: CreateTableOptions): string[] {
   if (table.view) return ["it is a view"];
+  const others = table.family.filter((name) => name !== table.name);
   const actual = {
     ...tableOf(table),
     replication: table.desiredReplication ?? table.replication,
     defaultTtlMs: table.defaultTtlMs ?? 0,
+    beside: others.find((name) => name === wanted.beside) ?? others[0],
   };
   const desired = {
     ...settingsOf({ ...wanted, defaultTtlMs: wanted.defaultTtlMs ?? 0 }),
@@ -291,6 +315,6 @@ function differences(table: TableMessage, wanted: CreateTableOptions): string[] 
     groupDelimiter: wanted.groupDelimiter,
   };
   return (Object.keys(desired) as (keyof typeof desired)[])
-    .filter((setting) => desired[setting] !== undefined && desired[setting] !== actual[setting])
+    .filter((setting) => desired[setting] !== undefined && desired[setting] !== (actual[setting] ?? ""))
     .map((setting) => `${setting} is ${actual[setting] ?? "not set"}, not ${String(desired[setting])}`);
 }

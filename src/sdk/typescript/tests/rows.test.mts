@@ -275,3 +275,12 @@ test("a table is created, altered, emptied and dropped", async () => {
   await db.dropTable(newName, { acceptLoss: true });
   await rejects(db.table(newName).get("k"), { name: "NotFound", reason: "UNKNOWN_TABLE", kind: "not found" });
 });
+
+test("a table gets and loses a family and an owner", async () => {
+  const [name, other] = [unique("a"), unique("b")];
+  await db.createTable(other);
+  const created = await db.createTable(name, { beside: other, owner: "user" });
+  deepEqual([created.owner, created.family], ["user", [name, other]]);
+  const altered = await db.alterTable(name, { beside: "", owner: "" });
+  deepEqual([altered.owner, altered.family], [undefined, undefined]);
+});

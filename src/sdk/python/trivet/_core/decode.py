@@ -101,6 +101,8 @@ def table(info: admin.TableInfo) -> results.TableInfo:
         is_view=info.view,
         group_delimiter=info.group_delimiter or None,
         read_replicas=info.read_replicas,
+        owner=info.owner or None,
+        family=tuple(info.family),
     )
 
 

@@ -1,6 +1,17 @@
-"""Compares an existing table or view with the one that a caller wanted to create."""
+"""Compares the table or view that a caller wants with the existing one, and with what the cluster supports."""
 
 from trivet._proto import admin
+from trivet.errors import Invalid
+
+# The feature level that brought families and owners.
+LOCALITY_LEVEL = 5
+
+
+def require_locality(level: int) -> None:
+    """Raises `Invalid` unless a cluster at this feature level has families and owners."""
+    if level < LOCALITY_LEVEL:
+        text = f"families and owners need feature level {LOCALITY_LEVEL}: run `trivet cluster upgrade` first"
+        raise Invalid(text)
 
 
 def differences(wanted: admin.CreateTableRequest | admin.CreateViewRequest, found: admin.TableInfo) -> list[str]:
@@ -18,6 +29,10 @@ def differences(wanted: admin.CreateTableRequest | admin.CreateViewRequest, foun
             settings["group_delimiter"] = (found.group_delimiter or None, wanted.group_delimiter)
         if wanted.read_replicas:
             settings["read_replicas"] = (found.read_replicas, wanted.read_replicas)
+        if wanted.owner:
+            settings["owner"] = (found.owner or None, wanted.owner)
+        if wanted.beside and wanted.beside not in found.family:
+            settings["beside"] = (next((name for name in found.family if name != found.name), None), wanted.beside)
 
     if wanted.replication:
         settings["replication"] = (found.desired_replication or found.replication, wanted.replication)

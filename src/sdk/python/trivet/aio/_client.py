@@ -9,7 +9,7 @@ from google.protobuf.message import Message
 
 from trivet._core import decode, inputs, methods, options
 from trivet._core.clock import monotonic, now_ms
-from trivet._core.definitions import differences
+from trivet._core.definitions import differences, require_locality
 from trivet._core.documents import to_json
 from trivet._core.failures import is_temporary
 from trivet._core.inputs import Key, Seconds
@@ -180,11 +180,16 @@ class Client(Handle):
         read_replicas: int = 0,
         history: Seconds | None = None,
         default_ttl: Seconds | None = None,
+        beside: str | None = None,
+        owner: str | None = None,
     ) -> Table:
         """Creates a table, and returns a handle to it.
 
         `default_ttl` is the time to live of puts that name none. With `exist_ok`, an existing table stays as it is, and
         a warning names the settings that differ.
+
+        The table joins the family of the table `beside`. `owner` is the path of the field that names the owner of a
+        document. Both need feature level 5.
         """
         table = self.table(name)
         if partitioning not in ("hash", "range"):
@@ -199,7 +204,10 @@ class Client(Handle):
             read_replicas=inputs.integer("read_replicas", read_replicas, 0, inputs.UINT32_MAX),
             history_ms=None if history is None else inputs.millis("history", history),
             default_ttl_ms=None if default_ttl is None else inputs.millis("default_ttl", default_ttl, 0.001),
+            beside=None if beside is None else inputs.text("beside", beside),
+            owner=None if owner is None else inputs.text("owner", owner),
         )
+        await self._check_locality_level(request)
         try:
             await self._create(methods.CREATE_TABLE, request, repeatable=exist_ok)
         except AlreadyExists:
@@ -207,6 +215,12 @@ class Client(Handle):
                 raise
             await self._compare_table(request)
         return table
+
+    async def _check_locality_level(self, request: admin.CreateTableRequest | admin.AlterTableRequest) -> None:
+        # A node of an older release would ignore these fields and report success.
+        if request.beside or request.owner:
+            topology = await self._cores.current().call(methods.TOPOLOGY, admin.TopologyRequest(), self._origin)
+            require_locality(topology.level)
 
     async def _compare_table(self, wanted: admin.CreateTableRequest) -> None:
         request = admin.DescribeTableRequest(name=wanted.name)
@@ -227,8 +241,13 @@ class Client(Handle):
         read_replicas: int | None = None,
         history: Seconds | None = None,
         default_ttl: Seconds | None = None,
+        beside: str | None = None,
+        owner: str | None = None,
     ) -> TableInfo:
-        """Changes the given settings of a table or view. A `default_ttl` of 0 removes it."""
+        """Changes the given settings of a table or view.
+
+        A `default_ttl` of 0 removes it. An empty `beside` leaves the family, and an empty `owner` removes the owner.
+        """
         replicas = (
             None if read_replicas is None else inputs.integer("read_replicas", read_replicas, 0, inputs.UINT32_MAX)
         )
@@ -239,7 +258,10 @@ class Client(Handle):
             read_replicas=replicas,
             history_ms=None if history is None else inputs.millis("history", history),
             default_ttl_ms=None if default_ttl is None else inputs.millis("default_ttl", default_ttl),
+            beside=None if beside is None else inputs.text("beside", beside, empty=True),
+            owner=None if owner is None else inputs.text("owner", owner, empty=True),
         )
+        await self._check_locality_level(request)
         return decode.table(await self._cores.current().call(methods.ALTER_TABLE, request, self._defining()))
 
     async def truncate_table(self, name: str) -> None:
