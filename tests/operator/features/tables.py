@@ -49,6 +49,11 @@ class Table(Entry):
         self.restored_count = 0
         self.deletions = ExpiryDeletions()
         self.links: frozenset[str] = frozenset()
+        self.owner = ""
+        # Tables with the same label form a family.
+        self.family = str(self.identity)
+        # Whether a restore has created the table, and the model has yet to adopt its family and owner.
+        self.awaits_locality = False
 
     def frozen(self) -> "Table":
         table = copy.copy(self)
@@ -60,6 +65,7 @@ class Table(Entry):
         """A new table with the same settings."""
         table = Table(self.partitioning, self.history_ms)
         table.default_ttl_ms = self.default_ttl_ms
+        table.owner, table.family, table.awaits_locality = self.owner, self.family, self.awaits_locality
         return table
 
     def settings(self) -> tuple[int, int]:
@@ -93,6 +99,7 @@ class Table(Entry):
             expiry = row.expiry and Window(row.expiry.start, row.expiry.end + took_ms)
             table.versions.append(replace(row, expiry=expiry))
         table.restored_count = len(table.versions)
+        table.awaits_locality = True
         return [table]
 
     def check(self, day: Day, name: str) -> None:
