@@ -10,6 +10,7 @@ mod catalog_cache;
 mod changes;
 mod copies;
 mod elastic;
+mod families;
 mod large_clusters;
 mod links;
 mod lost_coordinators;

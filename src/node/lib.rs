@@ -39,6 +39,6 @@ pub use answers::{ChecksumAnswer, ChecksumAsk, KeysAsk, MiddleAsk, NoteChecksumA
 pub use node::Node;
 pub use options::{NodeOptions, Processors};
 pub use peer_service::PeerService;
-pub use report::{NodeReport, ProcessorReport, ProcessorTime, ReportAsk, ShardReport};
+pub use report::{NodeReport, ProcessorReport, ProcessorTime, ReportAsk, ShardReport, SpaceReport};
 pub use sizes::{Sizes, Work};
 pub use tuning::{Configuration, SettingValues, Tuning};

@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 
 use trivet_base::types::{
-    Epoch, NodeId, Problem, ProblemCode, ReplicaId, ReplicaRole, ShardDescriptor, ShardId, Timestamp,
+    Epoch, NodeId, Problem, ProblemCode, ReplicaId, ReplicaRole, ShardDescriptor, ShardId, TableId, Timestamp,
 };
 
 use super::node::Node;
 use crate::peers::ask::Question;
+use crate::transactions::CallCounts;
 
 /// One replica's report.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -109,6 +110,14 @@ pub struct NodeReport {
     /// The node's problems other than `disk` and `clock`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub problems: Vec<Problem>,
+    /// The space on the node's disk. Nodes of 0.5.0 report none.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub space: Option<SpaceReport>,
+    /// The transactions and view reads of each table since the node's start. Nodes of 0.5.0 report none.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub calls: Option<Vec<(TableId, CallCounts<u64>)>>,
     /// One entry for each replica on the node, including carriers and their guests.
     pub shards: Vec<ShardReport>,
 }
@@ -118,6 +127,15 @@ impl NodeReport {
     pub fn disk_is_full(&self) -> bool {
         self.disk.as_deref().is_some_and(crate::replicas::is_about_free_space)
     }
+}
+
+/// The space on a node's disk, in bytes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct SpaceReport {
+    /// The free space, including the reserve.
+    pub free: u64,
+    /// The free space below which the node refuses writes.
+    pub reserve: u64,
 }
 
 /// The load of a node's processors.
@@ -189,6 +207,7 @@ impl Node {
         problems.extend(self.views().problems());
         problems.extend(self.checks().problems());
 
+        let (free, reserve) = self.fitness().space().free_and_reserve();
         NodeReport {
             node: self.id(),
             revision: directory.revision(),
@@ -198,6 +217,8 @@ impl Node {
             clock: self.clocks().problem(),
             clock_off_ms: self.clocks().off_ms(),
             problems,
+            space: Some(SpaceReport { free, reserve }),
+            calls: Some(self.router().transactions().call_counts()),
             shards: shards.collect(),
         }
     }

@@ -22,15 +22,22 @@ use trivet_node::replicas::TransferAsk;
 use trivet_node::{Node, NodeReport, ShardReport};
 use trivet_wire::admin::{BalanceReport, NodeShare};
 
+use crate::balancing::call_mix::CallMeter;
 use crate::balancing::carriers::{BalancerActivity, any_is_abandoned, plan_carriers};
+use crate::balancing::families;
 use crate::balancing::measurements::Measurements;
 use crate::balancing::sizes::{SizeHistory, plan_sizes};
-use crate::balancing::table_groups::{self, GatheredTables, GroupDecisions};
+use crate::balancing::slices::begin_cuts;
 use crate::catalog_writes::writer::{CatalogWriter, STEP_TIMEOUT};
 use crate::handle::Control;
 use crate::nodes::node_states::put_spare_into_service;
-use crate::placement::balance::{self, Bounds, Faults, Inventory, NodeEntry, Plan, ReplicaEntry, ShardEntry, Step};
+use crate::placement::balance::{
+    self, Bounds, Faults, Inventory, NodeEntry, Plan, ReplicaEntry, ShardEntry, Step, Why,
+};
 use crate::placement::carriers::Planner;
+use crate::placement::disks::Disks;
+use crate::placement::families::{Family, FamilyPlanner, Situation};
+use crate::placement::homes::Arrangement;
 use crate::requests::{led_by, report_of};
 use crate::sharding::guests::{carrier_of, leave_carriers};
 use crate::sharding::moves::check_move_target;
@@ -60,8 +67,10 @@ struct BalancerState {
     silent: HashMap<NodeId, Instant>,
     /// The load of shards and nodes.
     measured: Measurements,
-    /// Which tables stay together.
-    groups: GroupDecisions,
+    /// The kinds of calls that the tables get.
+    calls: CallMeter,
+    /// The homes of the families.
+    families: FamilyPlanner,
 }
 
 /// A request for the balance of the cluster, sent to the leader of shard 0. If it names a node and a state, the
@@ -142,18 +151,19 @@ impl Balancer {
         }
 
         let (inventory, lost, reports) = self.inventory(&directory, None).await;
-        let faults = faults(node, &reports);
+        let faults = faults(node, &reports, &inventory);
         planner.avoid_leaders(faults.not_leading.clone());
 
-        table_groups::exchange_partners(node, &directory, reports.keys().copied()).await;
-        let group_may_change = self.observe_groups(&directory, &inventory);
-        let together = self.together(&directory, &inventory);
-        let bound = inventory.shards.iter().filter(|shard| together.bound.contains(&shard.table));
-        let bound: BTreeSet<ShardId> = bound.map(|shard| shard.shard).collect();
-        planner.bind(bound.clone());
-        self.sizes.lock().bind(bound);
+        families::exchange_partners(node, &directory, reports.keys().copied()).await;
+        self.state.lock().calls.observe(&directory, &reports);
+        let (arrangement, next) = self.arrange(&directory, &inventory, &faults);
+        let families_rest = arrangement.is_complete() && !next.is_deciding();
+        // An operator may move shards during a pause, so the homes are found again afterwards.
+        self.state.lock().families = if directory.balancing_is_paused() { FamilyPlanner::default() } else { next };
+        planner.arrange(arrangement.clone());
+        self.sizes.lock().arrange(arrangement.clone());
 
-        let plan = balance::plan_around(&faults, &together.groups, &inventory, &bounds(node));
+        let plan = balance::plan_around(&faults, &arrangement, &inventory, &bounds(node));
         let spreading = self.sizes.lock().spreading();
         if directory.balancing_is_paused() {
             let planned = BalancerActivity { steps: &[], spreading: &spreading };
@@ -179,27 +189,29 @@ impl Balancer {
             tracing::debug!(%error, "guests cannot leave their carriers now; the next round plans again");
         }
         join_all(plan.steps.iter().map(|step| begin_balance_step(writer, step, &inventory))).await;
+        begin_cuts(writer, &arrangement.cuts).await;
 
         let planned = BalancerActivity { steps: &plan.steps, spreading: &spreading };
         let gathers = plan_carriers(writer, planner, self.started, &directory, &inventory, &reports, planned).await;
         let has_hot_shards = plan_sizes(writer, &self.sizes, &directory, &inventory).await?;
-        Ok(plan.settled && !has_hot_shards && !gathers && !group_may_change)
+        Ok(plan.settled && !has_hot_shards && !gathers && families_rest)
     }
 
-    /// Measures the table groups. Returns whether the next rounds may gather or spread one.
-    fn observe_groups(&self, directory: &Directory, inventory: &Inventory) -> bool {
+    /// Plans the homes of the families. Also returns the planner after this observation, which only a round may keep.
+    fn arrange(&self, directory: &Directory, inventory: &Inventory, faults: &Faults) -> (Arrangement, FamilyPlanner) {
         let node = self.writer.node();
-        let groups = table_groups::find(node, directory);
-        let now = node.clock().now().saturating_duration_since(self.started);
-        self.state.lock().groups.observe(&groups, inventory, &node.tuning().sizes.get(), now)
-    }
+        let state = self.state.lock();
+        let family = |tables: BTreeSet<TableId>| {
+            let slots = families::hashed_shards(directory, &tables).into_iter().map(|(shard, slots)| (shard.id, slots));
+            Family { slots: slots.collect(), mix: state.calls.mix(directory, &tables), tables }
+        };
+        let families: Vec<Family> = families::placed_together(node, directory).into_iter().map(family).collect();
 
-    /// The tables that belong on the same nodes now.
-    fn together(&self, directory: &Directory, inventory: &Inventory) -> GatheredTables {
-        let node = self.writer.node();
-        let groups = table_groups::find(node, directory);
+        let sizes = &node.tuning().sizes.get();
+        let hot_keys = &self.sizes.lock().with_hot_keys();
         let now = node.clock().now().saturating_duration_since(self.started);
-        self.state.lock().groups.together(&groups, inventory, &node.tuning().sizes.get(), now)
+        let mut planner = state.families.clone();
+        (planner.plan(&families, &Situation { inventory, faults, sizes, hot_keys, now }), planner)
     }
 
     /// Computes the report for [`balance()`], on the leader of shard 0.
@@ -211,10 +223,10 @@ impl Balancer {
         }
 
         let (inventory, _, reports) = self.inventory(&directory, what_if).await;
-        table_groups::exchange_partners(node, &directory, reports.keys().copied()).await;
-        let GatheredTables { groups, will_gather, .. } = self.together(&directory, &inventory);
-        let together = groups.iter().flatten().copied().collect();
-        let plan = balance::plan_around(&faults(node, &reports), &groups, &inventory, &bounds(node));
+        families::exchange_partners(node, &directory, reports.keys().copied()).await;
+        let faults = faults(node, &reports, &inventory);
+        let (arrangement, _) = self.arrange(&directory, &inventory, &faults);
+        let plan = balance::plan_around(&faults, &arrangement, &inventory, &bounds(node));
 
         let now = node.clock().now();
         let delay = node.tuning().replace_lost_after.get();
@@ -227,16 +239,20 @@ impl Balancer {
             ..share
         });
 
-        let gathering = will_gather.then(|| "gather tables that share transactions".to_owned());
+        let gathering = arrangement.is_undecided.then(|| "bring the tables of a family together".to_owned());
+        let cuts = arrangement.cuts.iter().map(|(shard, slot)| {
+            format!("split shard {} at slot {}: the slices of its family part there", shard.0, slot.0)
+        });
         Ok(BalanceReport {
             paused: directory.balancing_is_paused(),
             // A draining node is empty only when the carriers that its shards have left are gone too.
-            settled: plan.settled && !will_gather && !any_is_abandoned(&directory),
+            settled: plan.settled && arrangement.is_complete() && !any_is_abandoned(&directory),
             moving: inventory.shards.iter().filter(|shard| shard.is_busy()).map(|shard| shard.shard).collect(),
             steps: plan
                 .steps
                 .iter()
-                .map(|step| describe_balance_step(step, &directory, &together))
+                .map(|step| describe_balance_step(step, &directory, &arrangement, &faults.disks))
+                .chain(cuts)
                 .chain(gathering)
                 .collect(),
             nodes: nodes.collect(),
@@ -363,13 +379,14 @@ fn shard_entry(
 }
 
 /// The nodes that must get no replicas or no leaderships: they would refuse them, or pass them on again.
-fn faults(node: &Node, reports: &BTreeMap<NodeId, NodeReport>) -> Faults {
+fn faults(node: &Node, reports: &BTreeMap<NodeId, NodeReport>, inventory: &Inventory) -> Faults {
     let must_not_lead = |report: &&NodeReport| report.disk.is_some() || node.clocks().is_wrong_on(report.node);
     let fit = reports.values().filter(|report| !must_not_lead(report)).map(|report| report.node);
     let outranked = outranked(&node.directory(), node.clock().wall_ms(), fit);
     Faults {
         full: reports.values().filter(|report| report.disk_is_full()).map(|report| report.node).collect(),
         not_leading: reports.values().filter(must_not_lead).map(|report| report.node).chain(outranked).collect(),
+        disks: Disks::new(reports.values().filter_map(|report| Some((report.node, report.space?))), inventory),
     }
 }
 
@@ -391,7 +408,7 @@ fn successor(
 }
 
 /// A step in the operator's terms.
-fn describe_balance_step(step: &Step, directory: &Directory, together: &BTreeSet<TableId>) -> String {
+fn describe_balance_step(step: &Step, directory: &Directory, arrangement: &Arrangement, disks: &Disks) -> String {
     let row = directory.shard(step.shard());
     let table = row.and_then(|row| directory.descriptor(row.table));
     let node_of = |replica: ReplicaId| Some(row?.replicas.iter().find(|one| one.id == replica)?.node.0);
@@ -400,9 +417,15 @@ fn describe_balance_step(step: &Step, directory: &Directory, together: &BTreeSet
         let shard = format!("shard {} of {}", step.shard().0, table.name);
         Some(match *step {
             Step::Move { replica, to, why, .. } => {
-                let is_gathered = why == balance::Why::ReplicasUneven && together.contains(&table.id);
-                let why = if is_gathered { "its table group stays together".to_owned() } else { why.to_string() };
-                format!("move {shard} from node {} to node {}: {why}", node_of(replica)?, to.0)
+                let from = node_of(replica)?;
+                let why = match why {
+                    Why::ReplicasUneven if disks.is_short(NodeId(from)) => "its node is short of disk space".to_owned(),
+                    Why::ReplicasUneven if arrangement.bound.contains(&step.shard()) => {
+                        "its slice belongs there".to_owned()
+                    }
+                    why => why.to_string(),
+                };
+                format!("move {shard} from node {from} to node {}: {why}", to.0)
             }
             Step::Add { to, voter: true, why, .. } => format!("copy {shard} to node {}: {why}", to.0),
             Step::Add { to, why, .. } => format!("add a read replica of {shard} on node {}: {why}", to.0),

@@ -1,12 +1,15 @@
 //! Measures the load, and carries out what `placement` decides: moves, splits, merges and changes of carriers.
 //!
 //! `balance` runs the rounds, with the load from `measurements`. Each round also plans `carriers` and `sizes`.
-//! `table_groups` and `order_tables` find the tables that belong on the same nodes.
+//! `families` finds the tables that are placed together, and `call_mix` measures their calls. `slices` splits and merges
+//! them together, and `new_members` places a new table beside them.
 
 pub mod balance;
+pub mod call_mix;
 pub mod carriers;
+pub mod families;
 pub mod hot_keys;
 pub mod measurements;
-pub mod order_tables;
+pub mod new_members;
 pub mod sizes;
-pub mod table_groups;
+pub mod slices;

@@ -4,6 +4,8 @@
 //! A shard that keeps its leader's processor busy is halved several times in a row, so that all nodes can get a part.
 //! Apart from these halvings, one split or merge begins at a time, and none while balancing is paused. Automatic merges
 //! keep the boundaries that an operator requested, either by the number of shards of a new table or by a split.
+//!
+//! The members of a family split and merge together (`slices`), and `placement::families` alone divides their load.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
@@ -18,8 +20,10 @@ use trivet_base::types::{NodeId, Result, ShardDescriptor, ShardId};
 use trivet_node::{KeysAsk, MiddleAsk};
 
 use crate::balancing::hot_keys::HotKey;
+use crate::balancing::slices::{begin_cuts, cuts_of_slice, joint_merges};
 use crate::catalog_writes::writer::CatalogWriter;
 use crate::placement::balance::{self, Inventory, ShardEntry, Work};
+use crate::placement::homes::Arrangement;
 use crate::placement::sizing::{self, HotFor, Neighbours, Observed, Split};
 use crate::requests::CHANGE_TIMEOUT;
 use crate::sharding::merges::{MergeAsk, merge_here};
@@ -44,8 +48,8 @@ struct SpreadingPart {
 /// The observations of shards that are kept between checks.
 #[derive(Default)]
 pub struct SizeHistory {
-    /// The shards that stay on one carrier. Their halves would return to it, so a split cannot divide their load.
-    bound: BTreeSet<ShardId>,
+    /// The homes of the families.
+    arrangement: Arrangement,
     /// How long each shard has had too much load.
     hot: HashMap<ShardId, HotFor>,
     /// The time since which a shard and its right neighbour have both been small and had little load.
@@ -58,9 +62,15 @@ pub struct SizeHistory {
 }
 
 impl SizeHistory {
-    /// Sets the shards that must not be split for their load.
-    pub fn bind(&mut self, shards: BTreeSet<ShardId>) {
-        self.bound = shards;
+    /// Sets the homes of the families.
+    pub fn arrange(&mut self, arrangement: Arrangement) {
+        self.parts.retain(|shard, _| !arrangement.bound.contains(shard));
+        self.arrangement = arrangement;
+    }
+
+    /// The overloaded shards that a split cannot help.
+    pub fn with_hot_keys(&self) -> BTreeSet<ShardId> {
+        self.hot_keys.keys().copied().collect()
     }
 
     /// Notes for the operator, one sentence each.
@@ -214,7 +224,7 @@ async fn plan_merge(
     let free: HashMap<ShardId, &ShardEntry> = free.map(|known| (known.shard, known)).collect();
 
     // A pair keeps its time only while both shards stay small and are not busy.
-    let due: Vec<(ShardId, ShardId)> = {
+    let due = {
         let mut history = history.lock();
         let mut small = HashMap::new();
         let mut due = Vec::new();
@@ -239,13 +249,19 @@ async fn plan_merge(
             }
         }
         history.small = small;
-        due
+        joint_merges(directory, &history.arrangement, due)
     };
 
-    for (left, right) in due {
-        match merge_here(writer, MergeAsk { left, right }).await {
-            Ok(_) => return Ok(()),
-            Err(error) => tracing::debug!(%left, %right, %error, "small adjacent shards cannot be merged now"),
+    for pairs in due {
+        let mut has_begun = false;
+        for (left, right) in pairs {
+            match merge_here(writer, MergeAsk { left, right }).await {
+                Ok(_) => has_begun = true,
+                Err(error) => tracing::debug!(%left, %right, %error, "small adjacent shards cannot be merged now"),
+            }
+        }
+        if has_begun {
+            break;
         }
     }
     Ok(())
@@ -272,7 +288,11 @@ async fn plan_split(
 
     let at = match sizing::split_wanted(&observed, &table.layout, &node.tuning().sizes.get()) {
         Split::Keep => return Ok(false),
-        Split::ForLoad { .. } if history.lock().bound.contains(&shard.shard) => return Ok(false),
+        // Both halves would return to the carrier of their home.
+        Split::ForLoad { .. } if history.lock().arrangement.bound.contains(&shard.shard) => {
+            history.lock().hot_keys.remove(&shard.shard);
+            return Ok(false);
+        }
         Split::ForLoad { at, left_percent } => {
             tracing::info!(shard = %shard.shard, load = shard.load, left_percent, "a shard has too much load");
             at
@@ -285,6 +305,11 @@ async fn plan_split(
                 return Ok(false);
             };
             tracing::info!(shard = %shard.shard, bytes = shard.bytes, "a shard is too large");
+
+            let cuts = cuts_of_slice(directory, &history.lock().arrangement, descriptor, &at);
+            if !cuts.is_empty() {
+                return Ok(begin_cuts(writer, &cuts).await);
+            }
             at
         }
         Split::OneHotKey { key, percent } => {

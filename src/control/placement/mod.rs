@@ -2,7 +2,8 @@
 //!
 //! The decisions are made from plain data, without sending any request: where the replicas of new shards go
 //! ([`place`]), what to move next in a running cluster ([`balance`]), when a shard is too large, too hot or too small
-//! ([`sizing`]), which shards share a log ([`carriers`]), and which tables stay together (`table_group`).
+//! ([`sizing`]), which shards share a log ([`carriers`]), where related tables lie (`families`, with the result in
+//! `homes`), and which disks have space (`disks`).
 //!
 //! [`place`] chooses the nodes of new shards and the preferred leader among them. It follows three rules, strongest
 //! first:
@@ -31,12 +32,14 @@
 
 pub mod balance;
 pub mod carriers;
+pub(crate) mod disks;
+pub(crate) mod families;
+pub(crate) mod homes;
 mod leaders;
 mod readers;
 mod ring;
 mod share;
 pub mod sizing;
-pub(crate) mod table_group;
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;

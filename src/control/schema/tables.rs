@@ -17,7 +17,7 @@ use trivet_node::peers::ask::Question;
 use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable, ShardDetails, TableDetails};
 use trivet_wire::proto::v1::DropTableRequest;
 
-use crate::balancing::order_tables;
+use crate::balancing::new_members::{Relatives, loads_without_families};
 use crate::catalog_writes::conditions::Conditions;
 use crate::catalog_writes::fences::Unfenced;
 use crate::catalog_writes::revisions::{wait_for_newest, wait_until_known};
@@ -329,8 +329,14 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
             empties: request.empties,
         };
 
-        let hosts = hosts.preferring(order_tables::home_of(node, directory, &new));
-        change::create_table_cut_at(directory, &new, &locality, &[], |shards| place(node, directory, &hosts, shards, &new))
+        let relatives = Relatives::of(node, directory, &new, request.beside.as_deref());
+        let cuts = relatives.cuts().filter(|_| request.shards == 0);
+        let new = change::NewTable { shards: if cuts.is_some() { 1 } else { new.shards }, ..new };
+        let cuts = cuts.unwrap_or_default();
+        let attract = |placed: &mut [Vec<NodeId>]| relatives.attract(placed, &cuts, &hosts.living);
+        change::create_table_cut_at(directory, &new, &locality, &cuts, |shards| {
+            place(node, directory, &hosts, shards, &new, attract)
+        })
     };
 
     if request.dry_run {
@@ -482,28 +488,22 @@ impl Hosts {
         Ok(Hosts { living, silent })
     }
 
-    /// Only the nodes of a table group's home, if all of them can take replicas now.
-    fn preferring(self, home: Option<BTreeSet<NodeId>>) -> Hosts {
-        match home.filter(|home| home.iter().all(|node| self.living.contains(node))) {
-            Some(home) => Hosts { living: home.into_iter().collect(), silent: Vec::new() },
-            None => self,
-        }
-    }
-
     fn contains(&self, node: NodeId) -> bool {
         self.living.contains(&node) || self.silent.contains(&node)
     }
 }
 
 /// Chooses the nodes for the replicas of new shards: first those of the voters, then those of the learners.
+/// `attract` moves the voters to the table's family.
 fn place(
     node: &Node,
     directory: &Directory,
     hosts: &Hosts,
     shards: &[ShardId],
     request: &change::NewTable,
+    attract: impl Fn(&mut [Vec<NodeId>]),
 ) -> Result<Vec<Vec<NodeId>>> {
-    let loads = order_tables::loads_beside_group(node, directory);
+    let loads = loads_without_families(node, directory);
     let candidates: Vec<Candidate> = (directory.nodes())
         .filter(|row| hosts.contains(row.id))
         .map(|row| {
@@ -513,6 +513,7 @@ fn place(
         .collect();
 
     let mut placed = placement::place(&candidates, shards, request.replication as usize, IMBALANCE)?;
+    attract(&mut placed);
     for voters in &mut placed {
         // The first node in the list bootstraps the shard. Silent nodes come last, because the others would have to
         // wait for them.

@@ -82,6 +82,8 @@ fn reports(inventory: &Inventory) -> BTreeMap<NodeId, NodeReport> {
         clock_off_ms: Some(0),
         processors: None,
         problems: Vec::new(),
+        space: None,
+        calls: None,
         shards: Vec::new(),
     };
     let mut reports: BTreeMap<_, _> = all.iter().map(|&node| (node, empty(node))).collect();

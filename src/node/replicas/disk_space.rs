@@ -119,6 +119,11 @@ impl DiskSpace {
         FreeSpace::from_number(self.own_level.load(Ordering::Relaxed))
     }
 
+    /// The free bytes at the last check, and those that the node keeps in reserve.
+    pub(crate) fn free_and_reserve(&self) -> (u64, u64) {
+        (self.free.load(Ordering::Relaxed), self.reserve_bytes)
+    }
+
     fn note(&self, node: NodeId, enough: bool, now: Instant) {
         let mut others = self.others.lock();
         others.insert(node, FreeSpaceReport { enough, at: now });

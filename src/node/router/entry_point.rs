@@ -328,6 +328,7 @@ impl Router {
                 _ if serves_sealed(entry, &shard, level) => Box::pin(shard.read_sealed(keys, hold)).await,
                 None => shard.read_within(descriptor.epoch, keys, level, context.deadline, hold).await,
                 Some(view) => {
+                    self.transactions().count_view_read(entry.descriptor.id, level);
                     let shard = &shard;
                     let descriptor = &descriptor;
                     Box::pin(async move {

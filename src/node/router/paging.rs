@@ -171,6 +171,7 @@ impl Router {
             return checked(shard.scan(descriptor.epoch, request, context.deadline).await);
         };
 
+        self.transactions().count_view_read(entry.descriptor.id, request.level);
         // The sources of a view prove its freshness, not the leader of its own shard.
         let slot = SlotRange::of_keys(&request.start, &request.end).only();
         let reach = Box::pin(self.freshness.reach_rows(&entry, view, &shard, slot, request.level, context.deadline));

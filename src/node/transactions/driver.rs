@@ -99,6 +99,7 @@ impl Transactions {
             return Err(Error::new(Reason::WrongEpoch, "the shards of the transaction have changed; try again"));
         };
 
+        self.count_attempt(first.table, &whole.write, others.len());
         let count = |path: &'static str| ::metrics::counter!(metrics::TRANSACTIONS, "path" => path).increment(1);
         if others.is_empty() {
             let served = shard.commit(&mut Command { epoch: first.epoch, ..whole.clone() }, deadline).await?;

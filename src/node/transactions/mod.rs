@@ -5,11 +5,12 @@
 //!   or in two phases.
 //! - `steps` sends a step to the leader of a shard, and ends attempts.
 //! - `sweeper` ends the attempts that their drivers have left behind, and reports those that it cannot end.
-//! - `partners` finds the tables that often share a transaction.
+//! - `partners` finds the tables that often share a transaction, and `call_counts` shows what spreading them would cost.
 //!
 //! Clients send a transaction whole and never hold a lock. The logs contain everything that is needed to end an
 //! attempt, so any driver may disappear at any time.
 
+mod call_counts;
 mod driver;
 pub mod metrics;
 mod partners;
@@ -20,6 +21,7 @@ mod sweeper;
 use std::sync::Arc;
 use std::time::Duration;
 
+pub use call_counts::CallCounts;
 use parking_lot::Mutex;
 pub use partners::{PartnersAsk, TablePair};
 pub(crate) use sweeper::CommitRecordAsk;
@@ -35,12 +37,19 @@ pub struct Transactions {
     /// A sentence about the transaction that has held its locks longest, if that is too long.
     stuck: Mutex<Option<String>>,
     partners: Mutex<partners::Partners>,
+    calls: Mutex<call_counts::CallCounter>,
 }
 
 impl Transactions {
     /// Creates the `Transactions` of a node. [`Transactions::sweep`] must run beside them.
     pub fn new(member: Arc<Member>, fitness: Arc<Fitness>) -> Arc<Transactions> {
-        Arc::new(Transactions { member, fitness, stuck: Mutex::default(), partners: Mutex::default() })
+        Arc::new(Transactions {
+            member,
+            fitness,
+            stuck: Mutex::default(),
+            partners: Mutex::default(),
+            calls: Mutex::default(),
+        })
     }
 
     /// Answers a [`PartnersAsk`].

@@ -1,4 +1,4 @@
-//! Finds the *partners* among tables: those that often share a transaction. The balancer keeps them on the same nodes.
+//! Finds the *partners* among tables: those that often share a transaction. The balancer places them as a family.
 //!
 //! A table is its own partner if its transactions span several of its shards.
 

@@ -8,7 +8,7 @@
 
 use super::Why;
 use super::model::BalanceModel;
-use super::repair::emptier;
+use super::repair::{emptier, homeward};
 
 /// Removes replicas from shards that have more than desired, one at a time. The leader stays. Of the other voters, the
 /// one in the zone with the most voters of the shard goes; of the read replicas, one outside of the preferred zone.
@@ -75,8 +75,9 @@ fn add(model: &mut BalanceModel<'_>, lacking: impl Iterator<Item = usize>, voter
         let crowd = |node: usize| crowd(model, shard, node, voter);
         let Some(least) = candidates.iter().map(|&node| crowd(node)).min() else { continue };
 
-        let best = (candidates.into_iter())
-            .filter(|&node| crowd(node) == least && model.allows_move(leader, node))
+        let in_best_zone = candidates.into_iter().filter(|&node| crowd(node) == least).collect();
+        let best = (homeward(model, shard, in_best_zone).into_iter())
+            .filter(|&node| model.allows_move(leader, node))
             .min_by(|&one, &two| emptier(model, shard, one, two));
         match best {
             Some(to) if !model.is_full() => model.add(shard, to, voter, why),

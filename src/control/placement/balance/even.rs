@@ -112,7 +112,7 @@ fn choose(model: &BalanceModel<'_>, from: usize, to: usize, table: Option<usize>
             Some(table) => shard.table == table,
             None => change_in_table(model, shard.table, from, to) <= 0,
         };
-        if !fits || model.tables[shard.table].group.is_some() || !model.is_steady(at) || model.holds(at, to) {
+        if !fits || model.tables[shard.table].is_bound || !model.is_steady(at) || model.holds(at, to) {
             continue;
         }
 
@@ -123,7 +123,8 @@ fn choose(model: &BalanceModel<'_>, from: usize, to: usize, table: Option<usize>
         let zone = |node: usize| Some(model.nodes[node].zone);
         let leaves_preferred =
             shard.replicas[replica].reader && zone(from) == shard.reader_zone && zone(to) != zone(from);
-        if leaves_preferred || crowd(to) > crowd(from) || !model.bears_replica(to, shard.load, leads) {
+        let is_borne = model.bears_replica(to, shard.load, leads) && model.has_space_for(at, to);
+        if leaves_preferred || crowd(to) > crowd(from) || !is_borne {
             continue;
         }
 

@@ -87,8 +87,8 @@ impl TransferGraph {
         let nodes = model.nodes.len();
         let mut shards = vec![None; nodes * nodes];
         for (at, shard) in model.shards.iter().enumerate() {
-            // A shard of the table group waits to join its carrier, and each new leader would restart that wait.
-            let stays_alone = !shard.is_guest && model.tables[shard.table].group.is_none();
+            // A shard of a family waits to join its carrier, and each new leader would restart that wait.
+            let stays_alone = !shard.is_guest && !model.tables[shard.table].is_bound;
             let Some(from) = shard.leader.filter(|_| model.is_steady(at) && stays_alone) else { continue };
             for to in shard.replicas.iter().filter(|replica| replica.voter).map(|replica| replica.node) {
                 let edge = &mut shards[from * nodes + to];

@@ -105,7 +105,8 @@ fn worth_moving(model: &BalanceModel<'_>, node: usize, part: u64) -> Vec<usize> 
     let excess = excess(model, node);
     let worth = |shard: &ModelShard| {
         let load = shard.load * part;
-        shard.leader == Some(node) && !shard.is_guest && load > 0 && load <= excess && load * WORTH >= excess
+        let stays_alone = !shard.is_guest && !model.tables[shard.table].is_bound;
+        shard.leader == Some(node) && stays_alone && load > 0 && load <= excess && load * WORTH >= excess
     };
 
     let mut worth_moving: Vec<usize> = (model.on[node].iter().copied())
@@ -143,9 +144,6 @@ fn hand_over(model: &mut BalanceModel<'_>, node: usize) -> bool {
 fn move_away(model: &mut BalanceModel<'_>, node: usize) -> bool {
     for shard in worth_moving(model, node, LEADING) {
         let ModelShard { table, load, .. } = model.shards[shard];
-        if model.tables[table].group.is_some() {
-            continue;
-        }
         let Some(replica) = model.shards[shard].replicas.iter().position(|replica| replica.node == node) else {
             continue;
         };
@@ -154,6 +152,7 @@ fn move_away(model: &mut BalanceModel<'_>, node: usize) -> bool {
         let to = (0..model.nodes.len())
             .filter(|&to| model.nodes[to].is_evened() && model.nodes[to].can_lead() && !model.holds(shard, to))
             .filter(|&to| crowd(to) <= crowd(node) && model.bears_replica(to, load, true))
+            .filter(|&to| model.has_space_for(shard, to))
             .min_by_key(|&to| {
                 // Nodes that would then hold too many replicas of the table come last.
                 let above = model.tables[table].held[to] >= model.tables[table].bands[to].high;

@@ -11,7 +11,8 @@
 //!    (`repair`).
 //! 2. Shards with fewer or more voters or read replicas than desired get the desired number (`copies`).
 //! 3. A shard's voters are in distinct zones, if there are enough zones (`repair`).
-//! 4. The shards of a table group are on the same nodes (`together`). The weaker needs do not move their replicas.
+//! 4. The shards of families are in their homes (`together`), and other replicas leave disks that are short of space
+//!    (`space`). The weaker needs move no replica of a family.
 //! 5. No node serves much more than its share of the requests (`load`).
 //! 6. Replicas are spread evenly by capacity, within each table and over all tables (`even`, with the fair shares from
 //!    `shares`).
@@ -47,6 +48,7 @@ mod repair;
 mod shares;
 #[cfg(test)]
 pub(crate) mod simulation;
+mod space;
 #[cfg(test)]
 mod tests;
 mod together;
@@ -55,7 +57,10 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use model::BalanceModel;
-use trivet_base::types::{NodeId, ReplicaId, ShardId, TableId};
+use trivet_base::types::{NodeId, ReplicaId, ShardId};
+
+use super::disks::Disks;
+use super::homes::Arrangement;
 
 pub use inventory::{Inventory, Moving, NodeEntry, NodeState, ReplicaEntry, ShardEntry};
 pub(crate) use processors::halvings;
@@ -181,7 +186,7 @@ pub enum Why {
     ReadersSurplus,
     /// Voters share a zone although another zone has fewer.
     ZonesUneven,
-    /// A node holds too many replicas, or another too few. The nodes outside a table group's home need none of it.
+    /// A node holds too many replicas, or another too few. Also the reason of moves to a home, or off a filling disk.
     ReplicasUneven,
     /// A node leads too many shards, or another too few.
     LeadersUneven,
@@ -275,21 +280,18 @@ pub(crate) struct Faults {
     pub full: BTreeSet<NodeId>,
     /// Nodes with a stalled disk, a wrong clock or a low priority. They get no leaderships.
     pub not_leading: BTreeSet<NodeId>,
+    /// The free space of all nodes.
+    pub disks: Disks,
 }
 
 /// Decides on the next steps.
 pub fn plan(inventory: &Inventory, bounds: &Bounds) -> Plan {
-    plan_around(&Faults::default(), &[], inventory, bounds)
+    plan_around(&Faults::default(), &Arrangement::default(), inventory, bounds)
 }
 
-/// Like [`plan`], for a cluster in which some nodes have faults, and each group of tables stays together.
-pub(crate) fn plan_around(
-    faults: &Faults,
-    groups: &[BTreeSet<TableId>],
-    inventory: &Inventory,
-    bounds: &Bounds,
-) -> Plan {
-    let mut model = BalanceModel::new(faults, groups, inventory, bounds);
+/// Like [`plan`], for a cluster in which some nodes have faults, and the shards of families have homes.
+pub(crate) fn plan_around(faults: &Faults, arrangement: &Arrangement, inventory: &Inventory, bounds: &Bounds) -> Plan {
+    let mut model = BalanceModel::new(faults, arrangement, inventory, bounds);
     let nodes = parts(&model);
 
     // If a need has to wait, the weaker needs up to `spread_replicas` are skipped. Otherwise their moves could use up
@@ -300,7 +302,8 @@ pub(crate) fn plan_around(
         || copies::add_voters(&mut model)
         || copies::add_readers(&mut model)
         || repair::spread_over_zones(&mut model)
-        || together::move_home(&mut model);
+        || together::move_home(&mut model, arrangement)
+        || space::relieve_disks(&mut model);
     if !waits {
         // Compute the shares again. They leave out the replicas on hot spares, and the steps planned so far may have
         // changed the number of these replicas.

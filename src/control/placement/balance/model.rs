@@ -4,7 +4,7 @@
 //! progress are treated as done, so each need sees the effects of the needs before it. A shard with a planned step or a
 //! change in progress is not changed again.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use trivet_base::types::{NodeId, ReplicaId, ShardId, TableId};
 
@@ -12,6 +12,8 @@ use super::load::{FOLLOWING, LEADING};
 use super::shares::{self, Band, Sharer, TableTotals};
 use super::{Bounds, Faults, Inventory, Moving, NodeEntry, NodeState, ShardEntry, Step, Why};
 use crate::placement::CAPACITY_MAX;
+use crate::placement::disks::Disks;
+use crate::placement::homes::Arrangement;
 
 /// A node and what it holds.
 pub struct ModelNode {
@@ -68,8 +70,8 @@ impl ModelNode {
 
 /// The distribution of a table over the nodes.
 pub struct ModelTable {
-    /// The number of the table's group. It stays on that group's nodes, so its share of a node is what it has there.
-    pub group: Option<usize>,
+    /// The table lies in the homes of its family, so its share of a node is what it has there.
+    pub is_bound: bool,
     /// For each node, the number of its replicas of the table.
     pub held: Vec<u64>,
     /// For each node, the number of its voters of the table.
@@ -104,6 +106,8 @@ pub struct ModelShard {
     /// The number of voters that the shard always keeps.
     pub least: usize,
     pub leader: Option<usize>,
+    /// The nodes on which the shard's family wants its voters. Empty for other shards.
+    pub home: Vec<usize>,
     /// The shard shares the log of a carrier.
     pub is_guest: bool,
     pub bytes: u64,
@@ -128,6 +132,7 @@ impl ModelShard {
 pub struct BalanceModel<'a> {
     pub bounds: &'a Bounds,
     pub nodes: Vec<ModelNode>,
+    pub disks: Disks,
     /// The number of zones.
     pub zones: usize,
     pub tables: Vec<ModelTable>,
@@ -157,13 +162,14 @@ impl<'a> BalanceModel<'a> {
     /// Builds the model of an inventory.
     pub fn new(
         faults: &Faults,
-        groups: &[BTreeSet<TableId>],
+        arrangement: &Arrangement,
         inventory: &Inventory,
         bounds: &'a Bounds,
     ) -> BalanceModel<'a> {
         let mut model = BalanceModel {
             bounds,
             nodes: Vec::new(),
+            disks: faults.disks.clone(),
             zones: 0,
             tables: Vec::new(),
             shards: Vec::new(),
@@ -181,8 +187,9 @@ impl<'a> BalanceModel<'a> {
         };
 
         let positions = model.read_nodes(inventory, faults);
-        let tables = model.read_tables(inventory, groups);
+        let tables = model.read_tables(inventory);
         model.read_shards(inventory, &tables, &positions);
+        model.read_homes(arrangement, &positions);
 
         model.total_load = model.nodes.iter().map(|node| node.load).sum();
         model.heaviest = model.shards.iter().map(|shard| shard.load).max().unwrap_or(0);
@@ -243,7 +250,7 @@ impl<'a> BalanceModel<'a> {
     }
 
     /// Creates the empty counts of each table. Returns the positions of the tables.
-    fn read_tables(&mut self, inventory: &Inventory, groups: &[BTreeSet<TableId>]) -> BTreeMap<TableId, usize> {
+    fn read_tables(&mut self, inventory: &Inventory) -> BTreeMap<TableId, usize> {
         let nodes = self.nodes.len();
         let mut tables: BTreeMap<TableId, usize> = user_shards(inventory).map(|shard| (shard.table, 0)).collect();
         for (at, table) in tables.values_mut().enumerate() {
@@ -252,8 +259,8 @@ impl<'a> BalanceModel<'a> {
 
         self.tables = tables
             .keys()
-            .map(|id| ModelTable {
-                group: groups.iter().position(|group| group.contains(id)),
+            .map(|_| ModelTable {
+                is_bound: false,
                 held: vec![0; nodes],
                 voters: vec![0; nodes],
                 led: vec![0; nodes],
@@ -316,6 +323,7 @@ impl<'a> BalanceModel<'a> {
                 }),
                 least: shard.least,
                 leader,
+                home: Vec::new(),
                 is_guest: shard.carrier.is_some(),
                 bytes: shard.bytes,
                 // Limit the load, so that no sum overflows.
@@ -330,6 +338,19 @@ impl<'a> BalanceModel<'a> {
             }
             if let Some(leader) = self.shards[at].leader {
                 self.set_leader(at, leader);
+            }
+        }
+    }
+
+    fn read_homes(&mut self, arrangement: &Arrangement, positions: &BTreeMap<NodeId, usize>) {
+        for shard in self.shards.iter().filter(|shard| arrangement.bound.contains(&shard.id)) {
+            self.tables[shard.table].is_bound = true;
+        }
+
+        for home in arrangement.homes() {
+            for id in &home.shards {
+                let Ok(at) = self.shards.binary_search_by_key(id, |shard| shard.id) else { continue };
+                self.shards[at].home = home.voters.iter().map(|node| positions[node]).collect();
             }
         }
     }
@@ -364,13 +385,13 @@ impl<'a> BalanceModel<'a> {
         for (table, whole) in self.tables.iter_mut().zip(&mut wholes) {
             for (at, node) in self.nodes.iter().enumerate() {
                 shares[at] = 0.0;
-                if node.stays() && (table.group.is_some() || !node.is_evened()) {
+                if node.stays() && (table.is_bound || !node.is_evened()) {
                     whole.fixed[node.zone] += table.held[at];
                     whole.replicas -= table.held[at];
                     shares[at] = table.held[at] as f64;
                 }
             }
-            if table.group.is_none() {
+            if !table.is_bound {
                 shares::divide(whole, &sharers, &mut shares);
             }
             for (at, &share) in shares.iter().enumerate() {
@@ -385,9 +406,9 @@ impl<'a> BalanceModel<'a> {
         }
     }
 
-    /// The number of replicas of a table group on a node.
-    pub fn grouped_on(&self, group: usize, node: usize) -> u64 {
-        self.tables.iter().filter(|table| table.group == Some(group)).map(|table| table.held[node]).sum()
+    /// Whether a node's disk can take a replica of a shard that could also go elsewhere.
+    pub fn has_space_for(&self, shard: usize, node: usize) -> bool {
+        self.disks.admits(self.nodes[node].id, self.shards[shard].bytes)
     }
 
     /// Whether a node takes part in serving requests.
@@ -476,6 +497,7 @@ impl<'a> BalanceModel<'a> {
         self.moving += 1;
         self.moving_at[from] += 1;
         self.moving_at[to] += 1;
+        self.disks.reserve(self.nodes[to].id, self.shards[shard].bytes);
 
         let led = self.shards[shard].leader == Some(from);
         if led {

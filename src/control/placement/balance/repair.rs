@@ -181,23 +181,39 @@ fn replacement_target(model: &BalanceModel<'_>, shard: usize, replica: usize) ->
     };
 
     // In a worse zone, the replica would have to move again later. So it waits for a node in the best zone.
-    let best = (candidates.into_iter())
-        .filter(|&node| crowd(node) == least && model.allows_move(from, node))
+    let in_best_zone = candidates.into_iter().filter(|&node| crowd(node) == least).collect();
+    // A lost copy must not wait for the one node of its home while others could take it.
+    let is_urgent = model.nodes[from].state == NodeState::Lost;
+    let targets = if is_urgent { in_best_zone } else { homeward(model, shard, in_best_zone) };
+    let best = (targets.into_iter())
+        .filter(|&node| model.allows_move(from, node))
         .min_by(|&one, &two| emptier(model, shard, one, two));
     best.map_or(ReplacementTarget::Later, ReplacementTarget::Node)
 }
 
-/// Compares two candidates for a new replica of a shard. A node that already holds enough replicas of the shard's table
-/// comes last. Otherwise, the node that is less full compared with its fair share comes first. A shard of a table group
-/// follows the other shards of its group instead.
+/// The candidates in the shard's home, or all of them if none is there. Elsewhere, the replica would move twice.
+pub fn homeward(model: &BalanceModel<'_>, shard: usize, mut candidates: Vec<usize>) -> Vec<usize> {
+    let is_home = |node: &usize| model.shards[shard].home.contains(node);
+    if candidates.iter().any(is_home) {
+        candidates.retain(is_home);
+    }
+    candidates
+}
+
+/// Compares two candidates for a new replica of a shard. The nodes of its home come first, and then those with disk
+/// space. A node that already holds enough replicas of the shard's table comes last. Otherwise, the node that is less
+/// full compared with its fair share comes first.
 pub fn emptier(model: &BalanceModel<'_>, shard: usize, one: usize, two: usize) -> std::cmp::Ordering {
     let table = &model.tables[model.shards[shard].table];
-    let above = |node: usize| !model.nodes[node].spare && table.held[node] >= table.bands[node].high;
-    let by_table = match table.group {
-        Some(group) => model.grouped_on(group, two).cmp(&model.grouped_on(group, one)),
-        None => above(one).cmp(&above(two)),
+    // A spare would leave the reserve for a replica that soon moves on to its home.
+    let above = |node: usize| match model.nodes[node].spare {
+        true => table.is_bound,
+        false => !table.is_bound && table.held[node] >= table.bands[node].high,
     };
-    by_table.then_with(|| model.fullness(one).total_cmp(&model.fullness(two))).then_with(|| one.cmp(&two))
+    let rank =
+        |node: usize| (!model.shards[shard].home.contains(&node), !model.has_space_for(shard, node), above(node));
+    let by_fullness = || model.fullness(one).total_cmp(&model.fullness(two));
+    rank(one).cmp(&rank(two)).then_with(by_fullness).then_with(|| one.cmp(&two))
 }
 
 /// Moves voters to zones with fewer voters of the same shard. Returns whether some of them have to wait.

@@ -24,8 +24,6 @@ const ROUNDS_MAX: u64 = 20_000;
 pub struct Cluster {
     pub inventory: Inventory,
     pub bounds: Bounds,
-    /// The tables that stay together.
-    pub groups: Vec<BTreeSet<TableId>>,
     round: u64,
     /// The round in which the move of each shard is done.
     done: BTreeMap<ShardId, u64>,
@@ -44,8 +42,6 @@ pub struct Measure {
     missing: u64,
     /// Pairs of voters of a shard in one zone.
     zone_pairs: u64,
-    /// Replicas of table groups outside their homes.
-    apart: u64,
     /// Load above the lower limits, summed over all nodes.
     load: u64,
     /// Distances of the nodes' replica counts from their bands: summed over the tables, and for all tables together.
@@ -57,16 +53,9 @@ pub struct Measure {
 
 impl Measure {
     pub fn for_cluster(cluster: &Cluster) -> Measure {
-        let model = BalanceModel::new(&Faults::default(), &cluster.groups, &cluster.inventory, &cluster.bounds);
-        let mut apart = 0;
-        for group in 0..cluster.groups.len() {
-            let home = super::together::home(&model, group).unwrap_or_default();
-            let outside = (0..model.nodes.len()).filter(|node| !home.contains(node));
-            apart += outside.map(|node| model.grouped_on(group, node)).sum::<u64>();
-        }
-
+        let model = BalanceModel::new(&Faults::default(), &Arrangement::default(), &cluster.inventory, &cluster.bounds);
         let mut measure =
-            Measure { displaced: 0, missing: 0, zone_pairs: 0, apart, load: 0, replicas: (0, 0), leaders: (0, 0.0) };
+            Measure { displaced: 0, missing: 0, zone_pairs: 0, load: 0, replicas: (0, 0), leaders: (0, 0.0) };
         for shard in &model.shards {
             measure.missing += shard.desired.max(shard.least).abs_diff(shard.voters()) as u64;
             measure.missing += shard.desired_readers.abs_diff(shard.readers()) as u64;
@@ -238,7 +227,7 @@ impl Cluster {
         let mut left = BTreeSet::new();
         for rounds in 0..ROUNDS_MAX {
             self.finish_moves();
-            let plan = plan_around(&Faults::default(), &self.groups, &self.inventory, &self.bounds);
+            let plan = plan(&self.inventory, &self.bounds);
             if plan.settled {
                 run.rounds = rounds;
                 run.stuck = plan.stuck;

@@ -134,7 +134,7 @@ fn a_node_with_a_fault_gets_no_leaderships_and_one_with_a_full_disk_no_replicas(
     let targets = |faults: Faults| {
         let mut leaders = BTreeSet::new();
         let mut replicas = BTreeSet::new();
-        for step in plan_around(&faults, &cluster.groups, &cluster.inventory, &cluster.bounds).steps {
+        for step in plan_around(&faults, &Arrangement::default(), &cluster.inventory, &cluster.bounds).steps {
             match step {
                 Step::Transfer { to, .. } => leaders.insert(to.0),
                 Step::Move { to, .. } => replicas.insert(to.0),

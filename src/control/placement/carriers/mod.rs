@@ -14,12 +14,13 @@
 //!    A carrier without guests is removed.
 //! 5. *Leaders.* A carrier's leadership moves if that makes the numbers of led guests more even.
 //!
-//! The shards of tables that share transactions can be *bound* (`table_group`). They leave neither for heat nor for size,
-//! and return soon after a change, because their transactions take two phases meanwhile.
+//! The shards of families are *bound*: those of one home share one carrier (`homes`). They leave neither for heat nor for
+//! size, and return soon after a change, because their transactions take two phases meanwhile.
 //!
 //! Planning ends: a shard that has left waits longer before it joins again, a carrier takes guests only well below the
 //! size at which they leave, and spread members are gathered only long after they were hot.
 
+mod homes;
 #[cfg(test)]
 mod tests;
 
@@ -30,14 +31,15 @@ use std::time::Duration;
 use trivet_base::types::{Epoch, NodeId, ShardId};
 
 use super::balance::{Inventory, ShardEntry};
+use super::homes::Arrangement;
 use super::sizing::Sizes;
 
 /// Guests leave a carrier that holds more bytes than this.
-pub(super) const BYTES_MAX: u64 = 16 << 30;
+const BYTES_MAX: u64 = 16 << 30;
 /// A carrier takes guests up to this many bytes.
-pub(super) const FILLED_BYTES: u64 = BYTES_MAX / 4 * 3;
+const FILLED_BYTES: u64 = BYTES_MAX / 4 * 3;
 /// Maximum number of guests of a carrier. The summary of a snapshot lists them all.
-const GUESTS_MAX: usize = 4_096;
+pub(super) const GUESTS_MAX: usize = 4_096;
 /// A carrier with more bytes than this is not sent as one snapshot.
 const SNAPSHOT_BYTES_MAX: u64 = 1 << 30;
 /// A shard that has left a carrier waits this many times as long before it joins again. It has left to be changed, and
@@ -60,6 +62,12 @@ pub struct Group {
     pub is_steady: bool,
     /// Whether it has too much load at present.
     pub is_hot: bool,
+}
+
+impl Group {
+    fn voters(&self) -> impl Iterator<Item = NodeId> {
+        self.members.iter().filter(|(_, votes)| *votes).map(|&(node, _)| node)
+    }
 }
 
 /// A shard of a table.
@@ -129,8 +137,8 @@ pub struct Planner {
     empty: BTreeMap<ShardId, Duration>,
     /// The nodes that should get no leaderships.
     avoided: BTreeSet<NodeId>,
-    /// The shards that should share one carrier, whatever their load.
-    bound: BTreeSet<ShardId>,
+    /// The homes of the families.
+    arrangement: Arrangement,
 }
 
 /// A carrier during one round of planning. Planned joins add to its guests and bytes.
@@ -140,6 +148,12 @@ struct CarrierWithGuests<'a> {
     bytes: u64,
     /// Whether a step concerns the carrier already.
     is_taken: bool,
+    /// Whether it is the carrier of a home.
+    is_home: bool,
+    /// Whether that home is one of several of its family.
+    is_spread: bool,
+    /// Whether shards of that home are about to join.
+    is_awaited: bool,
 }
 
 impl CarrierWithGuests<'_> {
@@ -178,9 +192,9 @@ impl Planner {
         self.avoided = nodes;
     }
 
-    /// Sets the shards that should share one carrier.
-    pub(crate) fn bind(&mut self, shards: BTreeSet<ShardId>) {
-        self.bound = shards;
+    /// Sets the homes of the families.
+    pub(crate) fn arrange(&mut self, arrangement: Arrangement) {
+        self.arrangement = arrangement;
     }
 
     /// Decides on the next steps.
@@ -189,13 +203,20 @@ impl Planner {
             .map(|carrier| {
                 let guests: Vec<_> = shards.iter().filter(|shard| shard.carrier == Some(carrier.group.id)).collect();
                 let bytes = guests.iter().map(|guest| guest.bytes).fold(0, u64::saturating_add);
-                CarrierWithGuests { carrier, guests, bytes, is_taken: carrier.is_changing }
+                CarrierWithGuests {
+                    carrier,
+                    guests,
+                    bytes,
+                    is_taken: carrier.is_changing,
+                    is_home: false,
+                    is_spread: false,
+                    is_awaited: false,
+                }
             })
             .collect();
 
         // The carrier of bound shards, or else the fullest one, takes guests first, and gives them up last.
-        let has_bound =
-            |one: &CarrierWithGuests<'_>| one.guests.iter().any(|guest| self.bound.contains(&guest.group.id));
+        let has_bound = |one: &CarrierWithGuests<'_>| one.guests.iter().any(|guest| self.is_bound(guest));
         loaded.sort_by_cached_key(|one| (!has_bound(one), Reverse(one.guests.len()), one.id()));
         self.observe(shards, &loaded, sizes, now);
 
@@ -209,14 +230,18 @@ impl Planner {
         }
 
         if let Some(after) = sizes.gather_after {
-            let others = self.gather_bound(shards, &mut loaded, after, now, &mut plan);
+            let created = self.gather_homes(shards, &mut loaded, |since| now.saturating_sub(since) >= after, &mut plan);
+            // The other shards on these nodes will join the new carrier too.
+            let others = shards.iter().filter(|shard| !self.is_bound(shard) && !created.contains(&shard.group.members));
+            let others: Vec<&Shard> = others.collect();
             self.gather(&others, &mut loaded, after, now, &mut plan);
             self.unite(&mut loaded, &mut plan);
             spread_leaders(&mut loaded, &self.avoided, &mut plan);
         }
 
-        let unused =
-            |one: &&CarrierWithGuests<'_>| !one.is_taken && self.empty.get(&one.id()).is_some_and(|&since| since < now);
+        let unused = |one: &&CarrierWithGuests<'_>| {
+            !one.is_taken && !one.is_awaited && self.empty.get(&one.id()).is_some_and(|&since| since < now)
+        };
         plan.steps.extend(loaded.iter().filter(unused).map(|one| Step::Remove(one.id())));
         plan
     }
@@ -253,54 +278,20 @@ impl Planner {
             self.hot_for.remove(&one.id());
             self.relieved.insert(one.id(), now);
             self.spread.insert(one.carrier.group.members.clone(), now);
-            return one.half(&self.bound, |guest| guest.load);
+            return one.half(&self.arrangement.bound, |guest| guest.load);
         }
 
-        if one.bytes > BYTES_MAX { one.half(&self.bound, |guest| guest.bytes) } else { Vec::new() }
+        if one.bytes > BYTES_MAX { one.half(&self.arrangement.bound, |guest| guest.bytes) } else { Vec::new() }
     }
 
-    /// Brings bound shards to the carrier that has most of them. Returns the shards that are not bound, or whose members
-    /// have no such carrier.
-    fn gather_bound<'a>(
-        &self,
-        shards: &'a [Shard],
-        loaded: &mut [CarrierWithGuests<'a>],
-        after: Duration,
-        now: Duration,
-        plan: &mut Plan,
-    ) -> Vec<&'a Shard> {
-        let is_bound = |shard: &Shard| self.bound.contains(&shard.group.id);
-        let bound_guests = |one: &CarrierWithGuests<'_>| -> Vec<ShardId> {
-            one.guests.iter().filter(|guest| is_bound(guest)).map(|guest| guest.group.id).collect()
-        };
-        let with_bound = loaded.iter_mut().filter(|one| one.guests.iter().any(|guest| is_bound(guest)));
-        let mut with_bound: Vec<_> = with_bound.collect();
-        with_bound.sort_by_cached_key(|one| Reverse(bound_guests(one).len()));
-        let Some((home, rest)) = with_bound.split_first_mut() else { return shards.iter().collect() };
+    fn is_bound(&self, shard: &Shard) -> bool {
+        self.arrangement.bound.contains(&shard.group.id)
+    }
 
-        let members = &home.carrier.group.members;
-        let (returning, others): (Vec<_>, Vec<_>) =
-            shards.iter().partition(|shard| is_bound(shard) && shard.group.members == *members);
-        let space = GUESTS_MAX.saturating_sub(home.guests.len());
-        plan.waits |= returning.iter().any(|shard| self.calm.contains_key(&shard.group.id));
-        if home.is_taken || !home.carrier.group.is_steady || space == 0 {
-            return others;
-        }
-
-        for one in rest.iter_mut().filter(|one| one.carrier.group.members == *members && one.carrier.group.is_steady) {
-            if !one.is_taken {
-                one.is_taken = true;
-                plan.steps.push(Step::Leave(bound_guests(one)));
-            }
-        }
-
-        let is_due = |id: &ShardId| self.calm.get(id).is_some_and(|&(_, since)| now.saturating_sub(since) >= after);
-        let due: Vec<ShardId> = returning.iter().map(|shard| shard.group.id).filter(is_due).take(space).collect();
-        if !due.is_empty() {
-            home.is_taken = true;
-            plan.steps.push(Step::Join(home.id(), due));
-        }
-        others
+    /// The leader of a new carrier with the members of a shard.
+    fn first_leader(&self, like: &Group, loaded: &[CarrierWithGuests<'_>]) -> Option<NodeId> {
+        let rank = |&node: &NodeId| (self.avoided.contains(&node), led_guests(loaded, node), Some(node) != like.leader);
+        like.voters().min_by_key(rank)
     }
 
     /// Lets calm shards join carriers, and creates the carriers that are missing.
@@ -316,10 +307,8 @@ impl Planner {
         let mut sets: BTreeMap<(&Members, Option<NodeId>), Vec<&Shard>> = BTreeMap::new();
         let alone = |shard: &&Shard| self.calm.contains_key(&shard.group.id);
         for shard in shards.iter().copied().filter(alone).filter(|shard| shard.bytes <= FILLED_BYTES) {
-            let Group { id, members, leader, is_hot, .. } = &shard.group;
-            if self.bound.contains(id) {
-                sets.entry((members, None)).or_default().push(shard);
-            } else if !is_hot {
+            let Group { members, leader, is_hot, .. } = &shard.group;
+            if !is_hot {
                 sets.entry((members, leader.filter(|_| self.spread.contains_key(members)))).or_default().push(shard);
             }
         }
@@ -343,10 +332,7 @@ impl Planner {
             let Some(one) = loaded.iter_mut().find(fits) else {
                 plan.waits |= set.len() > 1;
                 if let [first, _, ..] = due[..] {
-                    let voters = members.iter().filter(|(_, votes)| *votes).map(|&(node, _)| node);
-                    let least_led = voters.min_by_key(|&node| {
-                        (self.avoided.contains(&node), led_guests(loaded, node), Some(node) != first.group.leader)
-                    });
+                    let least_led = self.first_leader(&first.group, loaded);
                     plan.steps.extend(leader.or(least_led).map(|leader| Step::Create(first.group.id, leader)));
                 }
                 continue;
@@ -379,13 +365,15 @@ impl Planner {
         for at in 1..loaded.len() {
             let (fuller, [one, ..]) = loaded.split_at_mut(at) else { continue };
             let group = &one.carrier.group;
-            if one.is_taken || one.guests.is_empty() || !group.is_steady || self.spread.contains_key(&group.members) {
+            let stays_apart = one.is_spread || self.spread.contains_key(&group.members);
+            if one.is_taken || one.guests.is_empty() || !group.is_steady || stays_apart {
                 continue;
             }
 
             let takes_all = |other: &&mut CarrierWithGuests<'_>| {
                 let is_beside = other.carrier.group.members == group.members && other.carrier.group.is_steady;
-                is_beside && !other.is_taken && other.has_space(one.guests.len(), one.bytes.saturating_mul(2))
+                let is_closed = other.is_taken || (one.is_home && other.is_spread);
+                is_beside && !is_closed && other.has_space(one.guests.len(), one.bytes.saturating_mul(2))
             };
             if let Some(other) = fuller.iter_mut().find(takes_all) {
                 one.is_taken = true;
@@ -405,9 +393,10 @@ fn led_guests(loaded: &[CarrierWithGuests<'_>], node: NodeId) -> usize {
 fn spread_leaders(loaded: &mut [CarrierWithGuests<'_>], avoided: &BTreeSet<NodeId>, plan: &mut Plan) {
     let better = |one: &CarrierWithGuests<'_>| {
         let group = &one.carrier.group;
-        let leader = group.leader.filter(|_| group.is_steady && !one.is_taken && !one.guests.is_empty())?;
-        let voters = group.members.iter().filter(|(_, votes)| *votes).map(|&(node, _)| node);
-        let least = voters.filter(|node| !avoided.contains(node)).min_by_key(|&node| led_guests(loaded, node))?;
+        let leader =
+            group.leader.filter(|_| group.is_steady && !one.is_taken && !one.is_spread && !one.guests.is_empty())?;
+        let least =
+            group.voters().filter(|node| !avoided.contains(node)).min_by_key(|&node| led_guests(loaded, node))?;
         (led_guests(loaded, leader) > led_guests(loaded, least) + one.guests.len()).then_some(least)
     };
 

@@ -1,6 +1,7 @@
 //! Runs the planner on a cluster that carries out every step at once.
 
 use super::*;
+use crate::placement::homes::Home;
 
 struct Cluster {
     planner: Planner,
@@ -28,6 +29,15 @@ impl Cluster {
         };
         let shards = sets.iter().zip(1..).map(shard).collect();
         Cluster { planner: Planner::default(), sizes: Sizes::default(), shards, carriers: Vec::new(), seconds: 0 }
+    }
+
+    /// Makes each list of shards a family with one home.
+    fn bind(&mut self, families: &[&[u64]]) {
+        let home =
+            |ids: &[u64]| Home { voters: FIRST.map(NodeId).into(), shards: ids.iter().copied().map(ShardId).collect() };
+        let bound = families.concat().into_iter().map(ShardId).collect();
+        let families = families.iter().map(|ids| vec![home(ids)]).collect();
+        self.planner.arrange(Arrangement { families, bound, ..Arrangement::default() });
     }
 
     /// Plans once a second, and returns the number of steps.
@@ -165,7 +175,7 @@ fn the_guests_of_a_large_carrier_leave_if_a_member_needs_a_snapshot() {
 #[test]
 fn bound_shards_stay_on_a_hot_carrier_and_return_soon_after_a_change() {
     let mut cluster = Cluster::of(&[FIRST; 5]);
-    cluster.planner.bind([1, 2, 3].map(ShardId).into());
+    cluster.bind(&[&[1, 2, 3]]);
     cluster.run(10);
 
     cluster.carriers[0].group.is_hot = true;
@@ -177,8 +187,25 @@ fn bound_shards_stay_on_a_hot_carrier_and_return_soon_after_a_change() {
     cluster.run(3);
     assert_eq!(cluster.guests()[0], [1, 2, 3]);
 
-    cluster.planner.bind([1, 2, 3, 4].map(ShardId).into());
+    cluster.bind(&[&[1, 2, 3, 4]]);
     cluster.run(5);
     assert_eq!(cluster.guests(), [vec![1, 2, 3, 4], vec![5]]);
     assert_eq!(cluster.run(100), 0);
+}
+
+#[test]
+fn two_families_share_a_carrier_unless_it_has_been_hot() {
+    let mut cluster = Cluster::of(&[FIRST; 4]);
+    cluster.bind(&[&[1, 2], &[3, 4]]);
+    cluster.run(10);
+    assert_eq!(cluster.guests(), [[1, 2, 3, 4]]);
+
+    cluster.carriers[0].group.is_hot = true;
+    cluster.run(30);
+    assert_eq!(cluster.guests(), [[1, 2], [3, 4]]);
+    assert_ne!(cluster.carriers[0].group.leader, cluster.carriers[1].group.leader);
+
+    cluster.carriers[0].group.is_hot = false;
+    cluster.run(3_700);
+    assert_eq!(cluster.guests(), [[1, 2, 3, 4]]);
 }
