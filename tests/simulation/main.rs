@@ -8,7 +8,8 @@
 //! While clients work, [`nemesis`] causes faults and [`invariants`] checks every replica. Then all faults are repaired,
 //! the cluster must recover in bounded time, and [`oracle`] checks all responses against the history of all keys.
 //!
-//! The runs of [`shop`] have a model of their own, for mirrors, backups and zones. So do those of [`cuts`], for joins.
+//! The runs of [`shop`] have a model of their own, for mirrors, backups and zones. So do those of [`cuts`], for joins,
+//! and those of [`owners`], for local views.
 //!
 //! ```text
 //! tests/run simulation        the default seeds, the planted faults, and the tests of the harness
@@ -18,6 +19,7 @@
 #![allow(clippy::disallowed_methods, reason = "the driver runs in real time, outside of the program that it tests")]
 
 mod cluster;
+mod counters;
 mod crowd;
 mod cuts;
 mod driver;
@@ -31,6 +33,7 @@ mod names;
 mod nemesis;
 mod network;
 mod oracle;
+mod owners;
 mod plan;
 mod planted;
 mod queue;
@@ -40,6 +43,7 @@ mod run;
 mod scenario;
 mod shop;
 mod transactions;
+mod view_admin;
 mod views;
 mod walk;
 mod workload;
@@ -125,8 +129,8 @@ fn a_new_shard_survives_the_loss_of_its_first_candidate() {
 #[ignore = "slice simulation"]
 fn two_simulations_with_the_same_seed_produce_the_same_trace() {
     let mut lines = 0;
-    let forced =
-        [Scenario::Link, Scenario::Mirror, Scenario::Zones, Scenario::Cuts].map(|scenario| (1, Some(scenario)));
+    let forced = [Scenario::Link, Scenario::Mirror, Scenario::Zones, Scenario::Cuts, Scenario::Owners]
+        .map(|scenario| (1, Some(scenario)));
     for (seed, scenario) in (0..8).map(|seed| (seed, None)).chain(forced) {
         let (one, other) = (driver::trace(seed, scenario), driver::trace(seed, scenario));
         let difference = one.lines().zip(other.lines()).position(|(one, other)| one != other);

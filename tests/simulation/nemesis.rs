@@ -420,6 +420,9 @@ impl Nemesis {
         if let Some(plan) = &self.plan.cuts {
             return directory.table_by_name(plan.draw_table(&mut self.random)).cloned();
         }
+        if let Some(plan) = &self.plan.owners {
+            return directory.table_by_name(plan.draw_table(&mut self.random)).cloned();
+        }
         let name = match (&self.plan.transactions, &self.plan.views) {
             _ if self.plan.link.is_some() => *self.random.pick(&links::TABLES),
             _ if self.plan.shop.is_some() => *self.random.pick(&shop::TABLES),

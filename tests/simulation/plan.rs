@@ -11,6 +11,7 @@ use super::flood::FloodPlan;
 use super::links::LinkPlan;
 use super::names::NameCalls;
 use super::network::{Host, LinkOptions};
+use super::owners::OwnerPlan;
 use super::rules::RulePlan;
 use super::shop::ShopPlan;
 use super::transactions::TransactionPlan;
@@ -179,6 +180,8 @@ pub struct Plan {
     pub shop: Option<ShopPlan>,
     /// The plan for views with cuts, which replaces all other workloads; `None` if the run has none.
     pub cuts: Option<CutPlan>,
+    /// The plan for a table with an owner, which replaces all other workloads; `None` if the run has none.
+    pub owners: Option<OwnerPlan>,
 }
 
 impl Plan {
@@ -247,6 +250,7 @@ impl Plan {
             names: None,
             shop: None,
             cuts: None,
+            owners: None,
         };
         if let Some(transactions) = &plan.transactions {
             plan.faults.push(Fault::Void);

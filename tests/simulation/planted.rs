@@ -57,7 +57,7 @@ macro_rules! found {
         })*
 
         // Does not compile if a fault has no test. Only jepsen finds `SilentTrim`, because it needs a real disk.
-        const _: fn(Bug) = |($(Bug::$first_bug)|* | $(Bug::$bug)|* | Bug::SilentTrim | Bug::ForeignWriteWithoutNotice | Bug::NoticeOnlyForNewOwner | Bug::LockedNoticeSkipped | Bug::NoticeRemovedEarly | Bug::PermitOutlivesNotice | Bug::LocalBeforeFullProof | Bug::ViewBeforeNotices | Bug::MarkBeforeDelivery | Bug::MarkSurvivesReset)| ();
+        const _: fn(Bug) = |($(Bug::$first_bug)|* | $(Bug::$bug)|* | Bug::SilentTrim)| ();
     };
 }
 
@@ -144,4 +144,13 @@ found! {
     a_name_that_forgets_the_requests_of_its_former_table_is_found: FormerRequestsForgotten;
     a_switch_that_loses_the_last_writes_is_found: SwitchWithoutLastRound;
     a_backup_that_leaves_out_deletions_is_found: BackupWithoutDeletions;
+    a_foreign_write_without_a_notice_is_found: ForeignWriteWithoutNotice;
+    a_former_owner_without_a_notice_is_found: NoticeOnlyForNewOwner;
+    a_notice_removed_under_a_lock_is_found: LockedNoticeSkipped;
+    a_notice_removed_before_the_views_have_its_writes_is_found: NoticeRemovedEarly;
+    a_permit_that_outlives_its_notice_is_found: PermitOutlivesNotice;
+    a_view_that_is_local_before_a_full_proof_is_found: LocalBeforeFullProof;
+    a_replica_that_lags_behind_a_removed_notice_is_found: ViewBeforeNotices;
+    a_delivery_mark_ahead_of_a_range_is_found: MarkBeforeDelivery;
+    a_delivery_mark_that_survives_a_reset_is_found: MarkSurvivesReset;
 }

@@ -26,6 +26,7 @@ use super::names::{self, Renaming};
 use super::nemesis::Nemesis;
 use super::network::Network;
 use super::oracle::{self, Clocks, Found, Versions};
+use super::owners;
 use super::plan::Plan;
 use super::queue::Queueing;
 use super::rules::Ruling;
@@ -164,10 +165,11 @@ async fn simulate(seed: u64, scenario: Option<Scenario>) -> Verdict {
     report_panics(&report);
     report.event(format_args!("seed {seed}: {plan:?}"));
     let shown = plan.clone();
-    let result = match (&plan.shop, &plan.cuts) {
-        (Some(shop), _) => Box::pin(shop::stage::phases(seed, &plan, shop, &report)).await,
-        (_, Some(cuts)) => Box::pin(cuts::stage::phases(seed, &plan, cuts, &report)).await,
-        (None, None) => phases(seed, plan, &report).await,
+    let result = match (&plan.shop, &plan.cuts, &plan.owners) {
+        (Some(shop), ..) => Box::pin(shop::stage::phases(seed, &plan, shop, &report)).await,
+        (_, Some(cuts), _) => Box::pin(cuts::stage::phases(seed, &plan, cuts, &report)).await,
+        (.., Some(owners)) => Box::pin(owners::stage::phases(seed, &plan, owners, &report)).await,
+        (None, None, None) => phases(seed, plan, &report).await,
     };
     if let Err(violation) = result {
         report.violation(violation);

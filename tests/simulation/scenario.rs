@@ -20,6 +20,7 @@ use super::entropy::Random;
 use super::flood::FloodPlan;
 use super::links::{LinkFault, LinkPlan};
 use super::names::NameCalls;
+use super::owners::{OwnerChore, OwnerPlan, WriteKind};
 use super::plan::{Fault, Loss, Plan};
 use super::rules::RulePlan;
 use super::shop::{Chore, ShopPlan};
@@ -52,6 +53,10 @@ pub enum Scenario {
     Cuts,
     /// A view with cuts runs with hardly any faults.
     CalmCuts,
+    /// A table with an owner runs on three to nine nodes, under the drawn faults and with splits, merges and moves.
+    Owners,
+    /// A table with an owner runs with hardly any faults.
+    CalmOwners,
 }
 
 impl Scenario {
@@ -69,6 +74,8 @@ impl Scenario {
             Scenario::ShortDay => "short-day",
             Scenario::Cuts => "cuts",
             Scenario::CalmCuts => "calm-cuts",
+            Scenario::Owners => "owners",
+            Scenario::CalmOwners => "calm-owners",
         }
     }
 
@@ -85,6 +92,8 @@ impl Scenario {
             Scenario::ShortDay,
             Scenario::Cuts,
             Scenario::CalmCuts,
+            Scenario::Owners,
+            Scenario::CalmOwners,
         ]);
         all.find(|scenario| scenario.name() == name)
     }
@@ -144,6 +153,23 @@ impl Scenario {
                 plan
             }
             Scenario::CalmCuts => plan.cuts(CutPlan::of(ShopView::UserOrders)),
+            Scenario::Owners => {
+                let nodes = *random.pick(&[3, 3, 3, 3, 4, 4, 5, 6, 6, 9]);
+                let plan = Plan { nodes, ..plan }.owners(OwnerPlan::draw(&mut random));
+                let mut plan = plan.faults_of(drawn).every_ms(300, 1_500).lasting_ms(50, 3_000);
+                if random.per_mille(700) {
+                    // A view lags only while a write takes longer than a read.
+                    plan = Plan { log: LogBounds::default(), ..plan.fast() }.sync_ms(10);
+                }
+                plan.faults.retain(|&fault| fault != Fault::Void);
+                plan.faults
+                    .extend([Fault::Split, Fault::Merge, Fault::Move, Fault::SlowDisk].repeat(plan.faults.len() / 4));
+                plan
+            }
+            Scenario::CalmOwners => {
+                let owners = OwnerPlan { writes: WriteKind::ALL.to_vec(), ..OwnerPlan::simple() };
+                Plan { storm: ms(3_000), ..plan.slow_views(owners) }
+            }
             // With equal latencies, both other replicas vote before the candidate can win.
             Scenario::LostFirstCandidate => plan.faults(&[Fault::WipeFirstCandidate]).latency_ms(10, 10).sync_ms(0),
         }
@@ -196,15 +222,6 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
         Bug::ForgottenAttempt => Plan { hasty: true, ..plan }.resets_per_100k(2_000),
         // A scan must be forwarded to an empty shard.
         Bug::EmptyPageEndsScan => Plan { tags: 1, shards: 3, ..plan },
-        Bug::ForeignWriteWithoutNotice
-        | Bug::NoticeOnlyForNewOwner
-        | Bug::LockedNoticeSkipped
-        | Bug::NoticeRemovedEarly
-        | Bug::PermitOutlivesNotice
-        | Bug::LocalBeforeFullProof
-        | Bug::ViewBeforeNotices
-        | Bug::MarkBeforeDelivery
-        | Bug::MarkSurvivesReset => plan,
         // A call must be under way while its shard is split.
         Bug::WrongEpochAccepted | Bug::ScanSkipsAtSplit => plan.latency_ms(1, 15).faults(&[Split, Split, Merge]),
         // A write must be acknowledged while a follower waits for a proof of its age.
@@ -335,6 +352,35 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
             let link = LinkPlan { think: ms(100), invisible: ms(0), lag: ms(0), ..link };
             Plan { storm: ms(8_000), ..plan }.fast().link(LinkPlan { faults: vec![LinkFault::Stall], ..link })
         }
+        // A read must overtake the update of the view, and find no notice of another write.
+        Bug::ForeignWriteWithoutNotice | Bug::PermitOutlivesNotice => plan.slow_views(OwnerPlan::simple()),
+        Bug::NoticeOnlyForNewOwner => plan.slow_views(OwnerPlan { foreign_per_mille: 0, ..OwnerPlan::simple() }),
+        // A lock must last from the end of a permit until its notice is gone.
+        Bug::LockedNoticeSkipped => {
+            let writes = vec![WriteKind::Transaction];
+            let plan =
+                plan.slow_views(OwnerPlan { writes, foreign_per_mille: 1_000, think: ms(20), ..OwnerPlan::simple() });
+            Plan { clients: 1, storm: ms(15_000), ..plan }.faults(&[SlowDisk])
+        }
+        // The worker of a foreign row must lag for seconds.
+        Bug::NoticeRemovedEarly => plan.slow_views(OwnerPlan { has_stalls: true, ..OwnerPlan::simple() }),
+        Bug::LocalBeforeFullProof => {
+            plan.slow_views(OwnerPlan { has_stalls: true, is_owned_late: true, ..OwnerPlan::simple() })
+        }
+        // A follower of the view must lack a foreign write whose notice is gone, and no write of the home shard.
+        Bug::ViewBeforeNotices => {
+            let plan = plan.slow_views(OwnerPlan { foreign_per_mille: 1_000, think: ms(2_000), ..OwnerPlan::simple() });
+            Plan { storm: ms(15_000), ..plan }.faults(&[OneWay]).every_ms(3_000, 4_000).lasting_ms(3_000, 4_000)
+        }
+        // A range of the view must miss an update just before a mark.
+        Bug::MarkBeforeDelivery => {
+            let plan = Plan { storm: ms(15_000), ..plan.slow_views(OwnerPlan::simple()) };
+            plan.faults(&[OneWay, Crash]).every_ms(1_000, 3_000).lasting_ms(1_000, 4_000)
+        }
+        // A range must be reset after a mark.
+        Bug::MarkSurvivesReset => {
+            plan.slow_views(OwnerPlan { chores: vec![OwnerChore::TrimHistory], ..OwnerPlan::simple() })
+        }
     }
 }
 
@@ -447,10 +493,32 @@ impl Plan {
         Plan { cuts: Some(cuts), clients: 2, storm: ms(3_000), jump_ms: 2_000, ..self }
     }
 
+    /// A table with an owner, for the lives of several notices. Clocks differ little, so orders expire in time.
+    fn owners(self, owners: OwnerPlan) -> Plan {
+        Plan {
+            owners: Some(owners),
+            clients: 2,
+            storm: ms(7_000),
+            skew_ms: self.skew_ms.min(300),
+            jump_ms: 2_000,
+            ..self
+        }
+    }
+
+    /// A table with an owner, on fast links and slow disks. A read is then faster than the update of a view.
+    fn slow_views(self, owners: OwnerPlan) -> Plan {
+        Plan { log: LogBounds::default(), ..self.owners(owners).fast().sync_ms(20) }
+    }
+
     /// A busy shop whose operator does each chore about once, on fast disks and links.
     fn short_day(self, chores: &[Chore]) -> Plan {
-        let shop =
-            ShopPlan { chores: chores.to_vec(), think: ms(200), rename_pause: ms(8_000), runner_pause: ms(20_000) };
+        let shop = ShopPlan {
+            chores: chores.to_vec(),
+            think: ms(200),
+            rename_pause: ms(8_000),
+            runner_pause: ms(20_000),
+            has_owners: false,
+        };
         Plan { storm: ms(4_000), ..self.shop(shop).fast() }
     }
 
@@ -469,7 +537,8 @@ impl Plan {
 
     /// Views that exist before the first write. With `stops`, they stop at bad documents.
     fn views(self, stops: bool) -> Plan {
-        let views = ViewPlan { users: 3, orders: 8, shards: (1, 1), clerks: 2, created_after: None, stops };
+        let views =
+            ViewPlan { users: 3, orders: 8, shards: (1, 1), clerks: 2, created_after: None, stops, has_owner: false };
         Plan { views: Some(views), ..self }
     }
 

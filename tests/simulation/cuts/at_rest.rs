@@ -5,7 +5,8 @@ use std::time::Duration;
 use trivet::runtime::sleep;
 use trivet::types::Timestamp;
 
-use super::stage::{Actor, RETRY_PAUSE};
+use super::stage::Actor;
+use crate::view_admin::RETRY_PAUSE;
 
 /// Time for a round that has already begun to end.
 const ROUND_ENDS_WITHIN: Duration = Duration::from_millis(500);
@@ -27,7 +28,7 @@ impl Actor {
         }
         self.read_all_views().await;
         for view in self.plan.views.clone() {
-            self.verify(view).await;
+            self.view_admin().verify(view.name()).await;
         }
 
         if self.random.per_mille(500) { self.check_idle().await } else { self.check_emptied().await }

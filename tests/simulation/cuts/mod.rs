@@ -8,7 +8,6 @@
 //! | `operator` | pauses, renames, replaces, damages and repairs views, and trims the history that they need |
 //! | `stores` | reads cuts and versions from the nodes' disks |
 //! | `journal`, `judge` | record the answers, and compare them with the model |
-//! | `repairs` | notices repairs without a cause |
 //! | `at_rest` | checks the views after the last write |
 
 mod at_rest;
@@ -18,7 +17,6 @@ mod judge;
 mod naive;
 mod operator;
 mod reader;
-mod repairs;
 pub mod stage;
 pub mod stores;
 mod writer;

@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet::runtime::{Clock, sleep, spawn};
+use trivet::runtime::{sleep, spawn};
 use trivet::shard::{Repair, ViewCommand};
 use trivet::types::{Error, Reason, Result, Slot, Timestamp};
-use trivet::wire::admin::{HISTORY_MS_DEFAULT, NewView, SplitPoint, TableChange};
+use trivet::wire::admin::{HISTORY_MS_DEFAULT, SplitPoint};
 
 use super::ShopView;
-use super::stage::{Actor, RETRY_PAUSE};
+use super::stage::Actor;
 use super::stores::HostedReplica;
 
 /// Maximum pause before a chore, and within one.
@@ -58,7 +58,7 @@ impl Actor {
                 ViewChore::Pause => self.pause_briefly(view).await,
                 ViewChore::Rename => self.rename_briefly().await,
                 ViewChore::Replace => self.replace(view).await,
-                ViewChore::Verify => self.verify(view).await,
+                ViewChore::Verify => self.view_admin().verify(view.name()).await,
                 ViewChore::TrimHistory => self.trim_history(view).await,
                 ViewChore::Damage => self.damage_and_repair(view, false).await,
             }
@@ -70,80 +70,31 @@ impl Actor {
     }
 
     async fn pause_briefly(&mut self, view: ShopView) {
-        self.set_paused(view, true).await;
+        self.view_admin().set_paused(view.name(), true).await;
         self.linger().await;
-        self.set_paused(view, false).await;
+        self.view_admin().set_paused(view.name(), false).await;
         self.report.count("views paused and resumed");
-    }
-
-    async fn set_paused(&mut self, view: ShopView, paused: bool) {
-        self.insist(async |actor| actor.client.admin().pause_view(view.name(), paused).await).await;
     }
 
     async fn rename_briefly(&mut self) {
         let name = self.plan.draw_table(&mut self.random);
-        self.insist(async |actor| actor.rename(name, OTHER_NAME).await).await;
+        self.view_admin().rename(name, OTHER_NAME).await;
         self.linger().await;
-        self.insist(async |actor| actor.rename(OTHER_NAME, name).await).await;
+        self.view_admin().rename(OTHER_NAME, name).await;
         self.report.count("views and their tables renamed");
     }
 
-    async fn rename(&self, from: &str, to: &str) -> Result<()> {
-        let admin = self.client.admin();
-        let change = TableChange { table: from.to_owned(), new_name: Some(to.to_owned()), ..TableChange::default() };
-        match admin.alter_table(change).await {
-            Err(error) if error.reason == Reason::UnknownTable => admin.table(to).await.map(drop),
-            renamed => renamed.map(drop),
-        }
-    }
-
     async fn replace(&mut self, view: ShopView) {
-        let admin = self.client.admin();
-        let former = self.insist(async |_| admin.table(view.name()).await).await.table.id;
-
-        let request = NewView { replace: true, ..NewView::of(&view.definition(*self.random.pick(&[1, 2]))) };
-        loop {
-            let views = self.insist(async |_| admin.views().await).await;
-            if views.len() == self.plan.views.len() {
-                if views.iter().all(|it| it.table.table.id != former) {
-                    return self.report.count("views with cuts replaced");
-                }
-                let created = admin.create_view(request.clone()).await.map(drop);
-                self.report.event(format_args!("a replacement was requested: {created:?}"));
-            }
-            sleep(3 * RETRY_PAUSE).await;
-        }
-    }
-
-    /// Demands that Trivet's own comparison finds no difference.
-    pub async fn verify(&mut self, view: ShopView) {
-        match self.compare(view, false).await {
-            0 => self.report.count("comparisons without a difference"),
-            rows => self.report.violation(format!("a comparison finds {rows} wrong rows in {view:?}")),
-        }
-    }
-
-    /// Returns the number of rows that differ.
-    async fn compare(&mut self, view: ShopView, repair: bool) -> u64 {
-        let found = self.insist(async |actor| actor.client.admin().verify_view(view.name(), None, repair).await).await;
-        self.report.event(format_args!("a comparison has repaired {} of {:?}", found.repaired, found.samples));
-        found.missing + found.invented + found.other
+        let definition = view.definition(*self.random.pick(&[1, 2]));
+        self.view_admin().replace(view.name(), &definition, self.plan.views.len()).await;
+        self.report.count("views with cuts replaced");
     }
 
     async fn trim_history(&mut self, view: ShopView) {
         let table = *self.random.pick(view.tables());
-        self.set_paused(view, true).await;
+        self.view_admin().set_paused(view.name(), true).await;
         self.insist(Actor::fill_tables).await;
-        self.set_history(table, 1).await;
-
-        for HostedReplica { host, shard, .. } in self.replicas_of(table) {
-            host.scope.spawn(async move {
-                sleep(RETRY_PAUSE).await;
-                shard.expire_pins();
-                shard.maintain(None, Clock::system().now() + PAUSE_MAX).await;
-            });
-        }
-        sleep(3 * RETRY_PAUSE).await;
+        self.view_admin().trim_history(table, &self.nodes).await;
 
         let horizon = self.replicas_of(table).iter().map(|replica| replica.shard.state().horizon).max();
         let cuts = self.replicas_of(view.name()).into_iter().map(|it| it.shard.state().rounds.cut.clone());
@@ -151,13 +102,8 @@ impl Actor {
             self.report.count("cuts whose history was trimmed");
         }
 
-        self.set_history(table, HISTORY_MS_DEFAULT).await;
-        self.set_paused(view, false).await;
-    }
-
-    async fn set_history(&mut self, table: &str, history_ms: u64) {
-        let change = TableChange { table: table.to_owned(), history_ms: Some(history_ms), ..TableChange::default() };
-        self.insist(async |actor| actor.client.admin().alter_table(change.clone()).await).await;
+        self.view_admin().set_history(table, HISTORY_MS_DEFAULT).await;
+        self.view_admin().set_paused(view.name(), false).await;
     }
 
     /// Damages a row, lets rounds spread the damage, and repairs the view. The judge excuses the cuts in between.
@@ -165,8 +111,8 @@ impl Actor {
     /// A repair skips rows that have changed since the comparison, so one request must suffice only at rest.
     pub async fn damage_and_repair(&mut self, view: ShopView, is_at_rest: bool) {
         // Otherwise this repair would hide an earlier fault.
-        self.compare(view, false).await;
-        if let Err(violation) = self.mismatches.check() {
+        self.view_admin().compare(view.name(), false).await;
+        if let Err(violation) = self.counters.check_mismatches() {
             self.report.violation(violation);
         }
 
@@ -182,7 +128,7 @@ impl Actor {
         if self.random.per_mille(500) {
             self.begin_split(view).await;
         }
-        while self.compare(view, true).await > 0 {
+        while self.view_admin().compare(view.name(), true).await > 0 {
             self.report.count("damaged views repaired");
             if is_at_rest {
                 break;
@@ -191,7 +137,7 @@ impl Actor {
 
         let repaired = self.insist(async |actor| actor.read_whole(view).await).await;
         self.journal.lock().damaged.push((table, intact.next()..repaired));
-        self.mismatches.reset();
+        self.counters.forget_mismatches();
     }
 
     /// Moves most rows of the first shard to a new one, which a comparison that begins now must not miss.

@@ -13,18 +13,16 @@ use trivet::types::{Reason, Result as Answered};
 use trivet::wire::admin::{NewTable, NewView};
 
 use super::journal::Journal;
-use super::repairs::MismatchCounter;
 use super::{CutPlan, LINES, judge};
 use crate::cluster::{Cluster, RunningNodes};
+use crate::counters::NodeCounters;
 use crate::entropy::Random;
 use crate::invariants::Watch;
 use crate::nemesis::Nemesis;
 use crate::network::{Host, Network};
 use crate::plan::Plan;
 use crate::run::{Report, connect, insist, recover};
-
-/// The pause before a failed call is repeated.
-pub const RETRY_PAUSE: Duration = Duration::from_millis(100);
+use crate::view_admin::{RETRY_PAUSE, ViewAdmin};
 
 /// Each of these hosts has a writer and a reader. No partition cuts off the operator.
 const CLIENT_HOSTS: [Host; 2] = [101, 102];
@@ -44,7 +42,7 @@ pub struct Actor {
     pub connections: Vec<Connection>,
     pub nodes: RunningNodes,
     pub journal: Arc<Mutex<Journal>>,
-    pub mismatches: MismatchCounter,
+    pub counters: NodeCounters,
     pub report: Report,
     pub random: Random,
     /// Cancelled when writers and readers must stop.
@@ -52,6 +50,11 @@ pub struct Actor {
 }
 
 impl Actor {
+    /// The operator's commands for views.
+    pub fn view_admin(&self) -> ViewAdmin<'_> {
+        ViewAdmin { client: &self.client, report: &self.report }
+    }
+
     /// Repeats a step until it succeeds. The trace shows its errors.
     pub async fn insist<T>(&mut self, mut step: impl AsyncFnMut(&mut Actor) -> Answered<T>) -> T {
         loop {
@@ -109,7 +112,7 @@ impl Actor {
 
 /// Runs all phases of a seed.
 pub async fn phases(seed: u64, plan: &Plan, cut_plan: &CutPlan, report: &Report) -> Result<(), String> {
-    let mismatches = MismatchCounter::install();
+    let counters = NodeCounters::install();
     let network = Network::new(Random::new(seed, 2), plan.weather);
     let mut cluster = Cluster::start(plan, network.clone(), report.clone(), Random::new(seed, 3));
     let mut watch = Watch::sparse(report.clone());
@@ -123,7 +126,7 @@ pub async fn phases(seed: u64, plan: &Plan, cut_plan: &CutPlan, report: &Report)
         connections: addresses.iter().map(|node| Connection::new(node.clone(), Clock::system())).collect(),
         nodes: nodes.clone(),
         journal: journal.clone(),
-        mismatches: mismatches.clone(),
+        counters: counters.clone(),
         report: report.clone(),
         random: Random::new(seed, purpose),
         stop: stop.clone(),
@@ -176,7 +179,7 @@ pub async fn phases(seed: u64, plan: &Plan, cut_plan: &CutPlan, report: &Report)
 
     operator.note_cuts(usize::MAX);
     let verdict = ended.and_then(|()| judge::judge(cut_plan, &journal.lock(), &operator.table_histories(), report));
-    let verdict = verdict.and_then(|()| mismatches.check());
+    let verdict = verdict.and_then(|()| counters.check_mismatches());
     if verdict.is_err() {
         operator.trace_stored_versions();
     }

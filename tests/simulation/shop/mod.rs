@@ -61,6 +61,8 @@ pub struct ShopPlan {
     pub rename_pause: Duration,
     /// Maximum pause between two faults of runners.
     pub runner_pause: Duration,
+    /// Whether the tables have owners, which must not hinder any chore. No value names one.
+    pub has_owners: bool,
 }
 
 impl ShopPlan {
@@ -71,6 +73,7 @@ impl ShopPlan {
             think: Duration::from_millis(*random.pick(&[150, 400])),
             rename_pause: Duration::from_secs(*random.pick(&[4, 8, 20])),
             runner_pause: Duration::from_secs(*random.pick(&[6, 20])),
+            has_owners: random.per_mille(300),
         }
     }
 

@@ -161,6 +161,9 @@ async fn open(seed: u64, shop: &mut Shop) -> Result<Vec<Task<()>>, String> {
     let admin = shop.clients[0].admin();
     for name in TABLES {
         insist(Reason::TableExists, || admin.create_table(NewTable::hash(name, 1))).await?;
+        if shop.plan.has_owners {
+            shop.insist(async || admin.set_owner(name, Some("user")).await).await;
+        }
     }
 
     let mut actors = vec![spawn(renamer::run(shop.clone(), Random::new(seed, 1_201)))];

@@ -62,6 +62,8 @@ pub struct ViewPlan {
     pub created_after: Option<Duration>,
     /// Whether views stop at bad documents until these are changed or deleted. Otherwise they skip bad documents.
     pub stops: bool,
+    /// Whether the user is the owner of an order. All orders are then foreign rows.
+    pub has_owner: bool,
 }
 
 impl ViewPlan {
@@ -75,6 +77,7 @@ impl ViewPlan {
             clerks: 2,
             created_after: random.per_mille(500).then(|| random.span(Duration::ZERO, Duration::from_secs(5))),
             stops: random.per_mille(250),
+            has_owner: random.per_mille(300),
         })
     }
 

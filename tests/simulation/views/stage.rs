@@ -109,6 +109,9 @@ pub async fn create_sources(client: &Client, plan: &ViewPlan) -> Result<(), Stri
             }
         }
     }
+    while plan.has_owner && client.admin().set_owner(ORDERS, Some("user")).await.is_err() {
+        sleep(AGAIN).await;
+    }
     Ok(())
 }
 
