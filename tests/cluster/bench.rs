@@ -52,6 +52,10 @@ async fn the_order_job_and_its_parts_leave_exactly_the_orders_that_they_report()
     let repeated = job("--only create --first 0 --ops 1");
     assert!(repeated.code == 1 && repeated.err.contains("raise --first"), "{repeated:?}");
     assert_eq!(job("--only pay").code, 2);
+
+    assert_eq!(job("--keys-beside-user --first 0 --ops 1").json()["listed_orders"], 20);
+    let latest = trivet("order list bench-0 --limit 1 -o json").ok();
+    assert!(latest.contains(&trivet::orders::key_for("bench-0", "bench-0")), "{latest}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

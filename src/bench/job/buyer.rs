@@ -2,9 +2,13 @@
 //!
 //! An order's content follows from its number. `cluster/measure/job.sql` gives PostgreSQL the same orders.
 
+use trivet_base::keyspace::ending_in_slot;
 use trivet_base::runtime::random_u64;
+use trivet_base::types::Slot;
+use trivet_client::orders::{key_for, new_request_id};
 use trivet_wire::proto::orders::v1::{CreateOrderRequest, Item, OrderStatus, TransitionRequest};
 
+use super::Args;
 use super::service::{OrderConnection, OrderSummary, SubmittedOrder};
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 
@@ -14,18 +18,22 @@ pub const HOT_PRODUCT: &str = "bench-hot";
 const PRODUCTS: u64 = 10_007;
 /// Number of orders in a full list.
 const LIST_ORDERS: usize = 20;
+/// The number of slots divided by the golden ratio. Any run of its multiples covers the slots evenly.
+const SLOT_STEP: u16 = 40_503;
 
 /// The buyer of one order.
 pub struct Buyer<'a> {
     connection: &'a OrderConnection,
     number: u64,
     user: String,
+    has_key_beside_user: bool,
 }
 
 impl<'a> Buyer<'a> {
     /// The buyer of the order with this number. The users take turns.
-    pub fn new(connection: &'a OrderConnection, number: u64, users: u64) -> Buyer<'a> {
-        Buyer { connection, number, user: format!("bench-{}", number % users) }
+    pub fn new(connection: &'a OrderConnection, number: u64, args: &Args) -> Buyer<'a> {
+        let user = user_name(number % args.users, args.even_users);
+        Buyer { connection, number, user, has_key_beside_user: args.keys_beside_user }
     }
 
     /// Creates an order of two products.
@@ -75,9 +83,12 @@ impl<'a> Buyer<'a> {
     fn submission<const N: usize>(&self, products: [String; N]) -> CreateOrderRequest {
         let cents = 100 + self.number * 53 % 9_900;
         let item = |product_id| Item { product_id, quantity: 1, price: amount(cents), ..Default::default() };
+        let cart = format!("bench-{}", self.number);
+        let business_key = if self.has_key_beside_user { key_for(&self.user, &cart) } else { cart };
+
         CreateOrderRequest {
-            request_id: request_id(),
-            business_key: format!("bench-{}", self.number),
+            request_id: new_request_id(&business_key),
+            business_key,
             user_id: self.user.clone(),
             amount: amount(cents * N as u64),
             items: products.map(item).into(),
@@ -92,6 +103,16 @@ impl<'a> Buyer<'a> {
         }
         answer.order.ok_or_else(|| Stop::error(format!("another client has taken the stock of {HOT_PRODUCT}: stop it")))
     }
+}
+
+/// Without `is_even`, one of nine equal shards has a quarter more than its share of a thousand users.
+fn user_name(number: u64, is_even: bool) -> String {
+    let mut name = format!("bench-{number}");
+    if is_even {
+        name.push('-');
+        name.extend(ending_in_slot(name.as_bytes(), Slot((number as u16).wrapping_mul(SLOT_STEP))));
+    }
+    name
 }
 
 /// Whether a list misses the payment of this order. Only a full list of newer orders may lack the order.
@@ -117,6 +138,16 @@ mod tests {
 
     fn paid_at(created_ms: u64) -> OrderSummary {
         OrderSummary { order_id: format!("o-{created_ms}").into(), status: OrderStatus::Paid.into(), created_ms }
+    }
+
+    #[test]
+    fn even_users_give_nine_shards_equal_shares() {
+        let mut users_by_shard = [0; 9];
+        for number in 0..9 * 128 {
+            let slot = trivet_base::keyspace::slot_of_partition(&user_name(number, true));
+            users_by_shard[usize::from(slot.0) * 9 / 65_536] += 1;
+        }
+        assert!(users_by_shard.iter().all(|users| (125..=131).contains(users)), "{users_by_shard:?}");
     }
 
     #[test]

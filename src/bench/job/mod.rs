@@ -29,14 +29,14 @@ const OPS_MAX: u64 = 10_000_000;
 const IDS_BYTES_MAX: usize = 256 << 20;
 /// Highest first order number. The content of an order is computed from multiples of its number.
 const FIRST_MAX: u64 = 1 << 56;
-/// Number of users that are read from each view at the end. That is six for each default shard of the larger view.
+/// Number of users that are read from each view at the end. That is about five for each of nine shards.
 const CATCH_UP_USERS: u32 = 48;
 
 /// Measures the order job: create an order, pay it, and list the user's latest 20 orders. Exits with 6 if a list is stale.
 ///
-/// The calls go to the gRPC order service, on one connection to each of the --endpoints. They cost least at the node
-/// that leads the table `orders`. A failed call is counted and repeated. The measured time includes linearizable reads
-/// of both views at the end. Needs the tables of `trivet order setup --checkout`; the orders stay there.
+/// The calls go to the gRPC order service, on one connection to each of the --endpoints. Each call goes to the leader
+/// of its slot if that is one of them. A failed call is counted and repeated. The measured time includes linearizable
+/// reads of both views at the end. Needs the tables of `trivet order setup --checkout`; the orders stay there.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
@@ -62,6 +62,12 @@ pub struct Args {
     /// Number of the first order, which determines its business key and content [default: from the clock]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(..=FIRST_MAX))]
     first: Option<u64>,
+    /// Name the users so that they cover the slots evenly, as millions of users would
+    #[arg(long)]
+    even_users: bool,
+    /// Derive each business key from its user, so that one Raft group can create the order
+    #[arg(long)]
+    keys_beside_user: bool,
     /// File with one order id per line: create and checkout write it, and pay reads it
     #[arg(long, value_name = "FILE", requires = "only", required_if_eq("only", "pay"))]
     ids: Option<PathBuf>,
@@ -146,7 +152,7 @@ async fn measure(args: &Args, connections: &[OrderConnection], unpaid: &[&str]) 
     let ops = if args.only == Some(OrderCall::Pay) { unpaid.len().min(args.ops as usize) } else { args.ops as usize };
 
     let operate = |at: usize| async move {
-        let buyer = Buyer::new(&connections[at % connections.len()], first + at as u64, args.users);
+        let buyer = Buyer::new(&connections[at % connections.len()], first + at as u64, args);
         let begun = clock.now();
         let outcome = match args.only {
             None => JobOutcome::Listed(buyer.whole_job().await?.len()),
