@@ -101,11 +101,14 @@ class HandPlacement:
         self.run("cluster", "settings", "set", "carriers.gather_after_ms=1")
         self.create_tables()
 
-        # Shards join carriers only while balancing runs, which may also bring idle tables of orders back together.
-        # The balancer recognises them by the name of this table.
-        self.run("table", "rename", KEYS_TABLE, UNRELATED_NAME)
-        self.place()
-        self.run("table", "rename", UNRELATED_NAME, KEYS_TABLE)
+        if self.run("table", "describe", SHIPPED_TABLE).get("owner"):
+            self.place()
+        else:
+            # Shards join carriers only while balancing runs. A release without owners would then bring the tables of
+            # orders back together, which it recognises by the name of this table.
+            self.run("table", "rename", KEYS_TABLE, UNRELATED_NAME)
+            self.place()
+            self.run("table", "rename", UNRELATED_NAME, KEYS_TABLE)
 
         wait_until("the leaders of the carriers", self.transfer_leaders)
         wait_for_views(self.store)
@@ -120,10 +123,15 @@ class HandPlacement:
 
     def create_tables(self) -> None:
         """Leaves only `tables`, with one shard for each group. Further shards would make the balancer move these."""
-        created = self.run("order", "setup", "--shards", self.groups, *(["--checkout"] if "product_stock" in self.tables else []))
-        for one in reversed(created):
-            if one["name"] not in self.tables:
-                self.run(one["kind"], "drop", one["name"], *(["--yes"] if one["kind"] == "table" else []))
+        setup = ["order", "setup", "--shards", self.groups, *(["--checkout"] if "product_stock" in self.tables else [])]
+        unused = [one for one in self.run(*setup, "--dry-run") if one["name"] not in self.tables]
+        # The set-up leaves existing tables unchanged, which saves it many shards.
+        for table in (one["name"] for one in unused if one["kind"] == "table"):
+            self.run("table", "create", table, "--hash", "--shards", 1)
+
+        self.run(*setup)
+        for one in reversed(unused):
+            self.run(one["kind"], "drop", one["name"], *(["--yes"] if one["kind"] == "table" else []))
 
         for view in SHIPPED_VIEWS:
             if len(self.run("shard", "list", view)) != self.groups:
