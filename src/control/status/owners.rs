@@ -68,7 +68,7 @@ fn may_spread(directory: &Directory, entry: &TableEntry) -> bool {
 
 fn note(table: &str, path: &str, views: &[&str]) -> String {
     format!(
-        "a fresh read of {} asks every shard of {table}; after `trivet table alter {table} --owner {path}`, it asks one",
+        "a fresh read of {} asks all shards of {table}; after `trivet table alter {table} --owner {path}`, it asks one",
         views.join(" or ")
     )
 }
