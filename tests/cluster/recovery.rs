@@ -230,21 +230,32 @@ async fn views_equal_their_tables_after_one_side_has_lost_writes_in_a_recovery()
     }
     (2..=5).for_each(|id| cluster.kill(id));
 
-    let survivors = [1, 4, 5].map(|id| (id, cluster.node(id).directory.to_string_lossy().into_owned()));
-    for (id, directory) in &survivors {
-        std::fs::write(path(&format!("{id}.json")), debug(&["collect", "--data", directory]).ok()).expect("written");
-    }
-    debug(&["plan", &path("1.json"), &path("4.json"), &path("5.json"), "--lost", "2,3", "--save", &path("plan")]).ok();
-    for (_, directory) in &survivors {
-        debug(&["apply", &path("plan"), "--data", directory, "--yes-i-accept-that-data-may-be-lost"]).ok();
-    }
-    for (id, _) in survivors {
-        cluster.start(id);
-    }
+    recover(&mut cluster, &[1, 4, 5], "2,3");
 
     for (view, _, _, total) in views {
         shows_total(&cluster, view, total).await;
     }
+}
+
+/// Recovers a stopped cluster without the `lost` nodes, and starts the survivors.
+pub fn recover(cluster: &mut Cluster, survivors: &[u64], lost: &str) {
+    let path = |name: &str| cluster.root().join(name).to_string_lossy().into_owned();
+    let directory = |id: u64| cluster.node(id).directory.to_string_lossy().into_owned();
+    let files: Vec<String> = survivors.iter().map(|id| path(&format!("{id}.json"))).collect();
+    let plan = path("plan");
+
+    let mut planning = vec!["plan", "--save", &plan];
+    for (&id, file) in survivors.iter().zip(&files) {
+        std::fs::write(file, debug(&["collect", "--data", &directory(id)]).ok()).expect("written");
+        planning.push(file);
+    }
+    planning.extend(["--lost", lost]);
+    debug(&planning).ok();
+
+    for &id in survivors {
+        debug(&["apply", &plan, "--data", &directory(id), "--yes-i-accept-that-data-may-be-lost"]).ok();
+    }
+    survivors.iter().for_each(|&id| cluster.start(id));
 }
 
 async fn shows_total(cluster: &Cluster, view: &str, total: u32) {

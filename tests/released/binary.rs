@@ -11,6 +11,8 @@ use crate::record::{name, newest, recording, records};
 pub const RELEASE_0_3: &str = "7d08f7a";
 /// The commit of release 0.4.0, at feature level 3.
 pub const RELEASE_0_4: &str = "5c46e29";
+/// The commit of release 0.5.0, at feature level 4.
+pub const RELEASE_0_5: &str = "0e98ba8";
 
 /// Time limit for building the release. On two cores this takes minutes, and most of an hour if RocksDB must be
 /// compiled too.

@@ -90,6 +90,15 @@ fn assert_refuses_views_with_cuts(cluster: &Cluster) {
     }
 }
 
+/// Checks that the owners and families of [`Level::OWNERS`] are refused with the way out, and create no table.
+fn assert_refuses_owners_and_families(cluster: &Cluster) {
+    for option in ["--owner=user", "--beside=orders"] {
+        let refused = cluster.trivet(&["table", "create", "too-early", "--hash", option]);
+        assert!(refused.code == 1 && refused.err.contains("run `trivet cluster upgrade` first"), "{refused:?}");
+        assert_eq!(cluster.trivet(&["table", "describe", "too-early"]).code, 3, "{option}");
+    }
+}
+
 /// Checks that the view `by_note` of a release leaves out a row with a time to live until the view is rebuilt.
 async fn assert_only_a_rebuild_adds_expiring_rows(cluster: &Cluster) {
     // The keys share a shard, so a view that has applied the second write has also applied the first.
@@ -118,6 +127,9 @@ pub fn raise(cluster: &Cluster, from: Level) {
     }
     if from < Level::VIEW_CUTS {
         assert_refuses_views_with_cuts(cluster);
+    }
+    if from < Level::OWNERS {
+        assert_refuses_owners_and_families(cluster);
     }
     for _ in 0..2 {
         let said = cluster.trivet(&["cluster", "upgrade"]).ok();

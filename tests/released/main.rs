@@ -60,6 +60,7 @@ mod messages;
 mod mirror;
 mod order_placement;
 mod orders;
+mod owners;
 mod record;
 mod rolling;
 mod routes;
@@ -81,3 +82,5 @@ mod load;
 #[path = "../cluster/links/servers.rs"]
 #[allow(dead_code, reason = "the cluster tests use the rest")]
 mod servers;
+#[path = "../cluster/shoppers.rs"]
+mod shoppers;

@@ -265,7 +265,7 @@ pub fn say(cluster: &Cluster, program: &Path, arguments: &[&str]) -> String {
 }
 
 /// Runs a command with the binary of either build, and with a long deadline.
-fn attempt(endpoints: &[String], program: &Path, arguments: &[&str]) -> Finished {
+pub fn attempt(endpoints: &[String], program: &Path, arguments: &[&str]) -> Finished {
     let deadline = format!("--deadline={}s", DEADLINE.as_secs());
     finish(run(program).arg(deadline).args(arguments).env("TRIVET_ENDPOINTS", endpoints.join(",")))
 }

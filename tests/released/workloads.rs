@@ -40,8 +40,8 @@ impl Workload {
         Workload::repeat("transactions", move |completed| raise_counters(client.clone(), completed))
     }
 
-    /// `step` gets the number of completed steps.
-    fn repeat<F>(name: &'static str, step: impl Fn(u64) -> F + Send + 'static) -> Workload
+    /// Repeats `step`, which gets the number of completed steps.
+    pub fn repeat<F>(name: &'static str, step: impl Fn(u64) -> F + Send + 'static) -> Workload
     where
         F: Future<Output = Result<()>> + Send,
     {
@@ -67,12 +67,15 @@ impl Workload {
         assert!(reached.is_ok(), "the {} have failed", self.name);
     }
 
-    /// Stops the client after some further steps.
-    pub async fn finish(mut self) {
+    /// Stops the client after some further steps. Returns the number of all its steps.
+    pub async fn finish(mut self) -> u64 {
         self.progress().await;
         self.stopping.store(true, Ordering::Relaxed);
         self.task.await.expect("no step fails");
-        println!("  {} {}", *self.completed.borrow(), self.name);
+
+        let steps = *self.completed.borrow();
+        println!("  {steps} {}", self.name);
+        steps
     }
 }
 

@@ -17,6 +17,8 @@ use trivet::wire::admin::{NewView, SplitPoint};
 
 use crate::harness::{Cluster, HEALTHY_WITHIN, eventually};
 use crate::load::connect;
+use crate::shoppers::await_local_views;
+use crate::spread::{create_table_with_view, listed, name_in, row_of};
 
 const TOTALS: &str = "name = 'totals'\nkind = 'aggregate'\nshards = 1\n[[sources]]\ntable = 't'\n\
                       partition_by = 'user'\n[aggregates]\nrows = 'count'\n";
@@ -213,4 +215,36 @@ async fn a_view_with_cuts_stays_at_the_cut_of_its_link() {
     assert_eq!(rows(token).await, 2);
     client.admin().change_link("in", LinkAction::Drop).await.expect("dropped");
     assert_eq!(rows(ReadLevel::Linearizable).await, 3);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice owners"]
+async fn an_owner_rests_while_a_link_feeds_its_table() {
+    const FED_ROWS: usize = 20;
+    let cluster = Cluster::relaxed(1).await;
+    cluster.create_hash_table("trivet.links", 1).await;
+    create_table_with_view(&cluster, 2).await;
+    cluster.trivet(&["table", "alter", "t", "--owner", "user"]).ok();
+    await_local_views(&cluster, "t", &["by_user"]).await;
+    cluster.gathered("t").await;
+
+    // The first feed does not wait until the shards have noticed the link. All rows are foreign.
+    let client = connect(&cluster).await;
+    let table = client.table("t");
+    let user = name_in("user", 0, 2);
+    let link = create_link(&client).await;
+    let range = table.claim(link, 1).await.expect("claimed").ranges.remove(1);
+    for count in 1..=FED_ROWS {
+        let row = (name_in(&format!("fed-{count}"), 1, 2).into(), Some(row_of(&user).into()));
+        let feed = Feed { rows: vec![row], ..feed_of(link, 1, &range, "") };
+        assert!(table.feed(feed).await.expect("answered").applied);
+        assert_eq!(listed(&client, &user).await, Ok(count));
+    }
+    await_local_views(&cluster, "t", &[]).await;
+
+    client.admin().change_link("in", LinkAction::Drop).await.expect("dropped");
+    await_local_views(&cluster, "t", &["by_user"]).await;
+    table.delete(name_in("fed-1", 1, 2)).await.expect("writable");
+    assert_eq!(listed(&client, &user).await, Ok(FED_ROWS - 1));
+    assert!(cluster.metric(1, "trivet_owner_notices_total").await > 0.0, "the deleted row was foreign");
 }
