@@ -158,8 +158,7 @@ impl Balancer {
         self.state.lock().calls.observe(&directory, &reports);
         let (arrangement, next) = self.arrange(&directory, &inventory, &faults);
         let families_rest = arrangement.is_complete() && !next.is_deciding();
-        // An operator may move shards during a pause, so the homes are found again afterwards.
-        self.state.lock().families = if directory.balancing_is_paused() { FamilyPlanner::default() } else { next };
+        self.keep_homes(&directory, next);
         planner.arrange(arrangement.clone());
         self.sizes.lock().arrange(arrangement.clone());
 
@@ -212,6 +211,27 @@ impl Balancer {
         let now = node.clock().now().saturating_duration_since(self.started);
         let mut planner = state.families.clone();
         (planner.plan(&families, &Situation { inventory, faults, sizes, hot_keys, now }), planner)
+    }
+
+    /// Keeps the planner of families for the next round, and logs its decisions.
+    fn keep_homes(&self, directory: &Directory, next: FamilyPlanner) {
+        let mut state = self.state.lock();
+        if directory.balancing_is_paused() {
+            // An operator may move shards during a pause, so the homes are found again afterwards.
+            state.families = FamilyPlanner::default();
+            return;
+        }
+
+        for tables in families::placed_together(self.writer.node(), directory) {
+            if let Some(&table) = tables.first()
+                && let Some((before, homes)) = state.families.width_of(table).zip(next.width_of(table))
+                && before != homes
+            {
+                let calls = state.calls.mix(directory, &tables);
+                tracing::info!(%table, before, homes, ?calls, "changing the number of a family's homes");
+            }
+        }
+        state.families = next;
     }
 
     /// Computes the report for [`balance()`], on the leader of shard 0.

@@ -11,11 +11,13 @@ pub fn move_home(model: &mut BalanceModel<'_>, arrangement: &Arrangement) -> boo
     let mut waits = false;
     for id in arrangement.homes().flat_map(|home| &home.shards) {
         let Ok(shard) = model.shards.binary_search_by_key(id, |shard| shard.id) else { continue };
+        let moves = possible_moves(model, shard);
         if !model.is_steady(shard) {
+            // Weaker needs must not use up the limits between two moves of the shard.
+            waits |= model.shards[shard].taken && !moves.is_empty();
             continue;
         }
 
-        let moves = possible_moves(model, shard);
         let replicas = &model.shards[shard].replicas;
         match moves.iter().find(|&&(replica, to)| model.allows_move(replicas[replica].node, to)) {
             Some(&(replica, to)) if !model.is_full() => model.relocate(shard, replica, to, Why::ReplicasUneven),

@@ -37,7 +37,11 @@ pub fn adopt(survey: &Survey<'_>, is_inherited: bool, is_measured: bool) -> Opti
     if found.is_some() && (is_inherited || count == survey.shards.len()) {
         return found;
     }
-    if !is_measured {
+
+    // A filling disk cannot wait, and it often causes a new planner: its node gives up the leadership of shard 0.
+    let is_urgent =
+        survey.hosts.iter().any(|(&node, host)| host.replicas > 0 && survey.situation.faults.disks.is_short(node));
+    if !is_measured && !is_urgent {
         return None;
     }
 

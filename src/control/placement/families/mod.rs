@@ -87,6 +87,11 @@ impl FamilyPlanner {
         self.states.iter().flatten().any(|state| state.history.is_deciding())
     }
 
+    /// The number of homes of a table's family, once that is decided.
+    pub fn width_of(&self, table: TableId) -> Option<usize> {
+        Some(self.states.iter().flatten().find(|state| state.tables.contains(&table))?.homes.as_ref()?.width())
+    }
+
     /// Members come and go, so a family continues the known one that had most of its data.
     fn state_of(&self, survey: &Survey<'_>) -> FamilyState {
         let tables = survey.family.tables.clone();

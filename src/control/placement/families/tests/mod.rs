@@ -11,7 +11,7 @@ use super::{CallMix, SLOTS};
 use crate::placement::balance::NodeState;
 use world::{GIB, HOT, World};
 
-/// The numbers of shards that `order setup` gives its two tables and two views.
+/// The numbers of shards that `order setup` of 0.5.0 gives its two tables and two views.
 const ORDERS: [u32; 4] = [1, 1, 8, 1];
 const HOUR: Duration = Duration::from_secs(3_600);
 
