@@ -9,7 +9,7 @@
 //!
 //! A run passes if the checker of each workload accepts its history, if the invariants of all runs hold
 //! ([`invariants`]), and if the run is not *vacuous*. A run is vacuous if it tested too little: a history has too few
-//! operations, a nemesis struck too rarely or without operations in flight, or transactions did not take both
+//! operations, a nemesis struck too rarely or without operations in flight, or the nodes did not take all
 //! [`paths`]. A vacuous run fails, and so does a run that a checker cannot decide.
 //!
 //! The workload `mirror` needs two clusters, so it has stages of its own ([`mirror`]).

@@ -9,7 +9,6 @@ use futures::future::join_all;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use trivet::client::Options;
-use trivet::types::Level;
 use trivet::wire::admin::NewView;
 
 use super::invariants::{self, RECOVERED_WITHIN};
@@ -49,8 +48,8 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
     let (stop, stopped) = watch::channel(false);
     let contexts = contexts(&run, &cluster, clock, &directory, &stopped)?;
     let pulse = Pulse::start(&cluster.access, clock).await?;
-    let transacts = run.workloads.iter().any(|workload| workload.level() >= Level::TRANSACTIONS);
-    let scraper = if transacts { Some(Scraper::of(cluster.clone()).await?) } else { None };
+    let needed = Paths::needed_by(&run);
+    let scraper = if needed != Paths::default() { Some(Scraper::of(cluster.clone()).await?) } else { None };
     let (sum, paths) = watch::channel(Paths::default());
     let counting = scraper.map(|scraper| tokio::spawn(Paths::count(scraper, stopped.clone(), sum)));
     let working = begin(&run.workloads, &contexts);
@@ -60,7 +59,7 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
     let mut problems = Vec::from_iter(wait_for_guests(&run, &cluster).await);
     let mut struck = strike(&run, 0, &cluster, clock).await;
     for extension in 1..=EXTENSIONS_MAX {
-        let lack = first_shortfall(&run, &contexts, &struck.made, transacts.then(|| *paths.borrow()));
+        let lack = first_shortfall(&run, &contexts, &struck.made, *paths.borrow());
         let Some(lack) = lack.filter(|_| struck.problems.is_empty()) else { break };
         say(clock, &format!("the faults continue: {lack}"));
         let more = strike(&run, extension, &cluster, clock).await;
@@ -80,7 +79,7 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
         counting.await?;
         let paths = *paths.borrow();
         say(clock, &paths.to_string());
-        problems.extend(paths.shortfalls(run.nodes));
+        problems.extend(paths.shortfalls(needed));
     }
     say(clock, "final reads through every node");
     problems.extend(finish(&run.workloads, &contexts).await);
@@ -94,11 +93,11 @@ pub(super) async fn make(run: Run, ground: &Arc<Machine>) -> Result<Row> {
     conclude(&run, &directory, &contexts, Observed { strikes: struck.made, shown, healthy, problems }, clock).await
 }
 
-/// A count that the run has not reached yet: of operations, of strikes, or of transactions on a path.
-fn first_shortfall(run: &Run, contexts: &[Context], made: &[Strike], paths: Option<Paths>) -> Option<String> {
+/// A count that the run has not reached yet: of operations, of strikes, or of a path.
+fn first_shortfall(run: &Run, contexts: &[Context], made: &[Strike], paths: Paths) -> Option<String> {
     let histories: Vec<History> = contexts.iter().map(|context| context.history.history()).collect();
     let mut shortfalls = too_few(run, &counted(&run.nemeses, made, &histories));
-    shortfalls.extend(paths.iter().flat_map(|paths| paths.shortfalls(run.nodes)));
+    shortfalls.extend(paths.shortfalls(Paths::needed_by(run)));
 
     for (workload, history) in run.workloads.iter().zip(&histories) {
         let mut floors = workload.floors(run.seconds <= SHORT_SECONDS);

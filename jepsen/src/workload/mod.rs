@@ -81,6 +81,11 @@ pub trait Workload: Send + Sync {
         Level::FIRST
     }
 
+    /// Whether the workload gives a table an owner if the feature level allows it.
+    fn has_owner(&self) -> bool {
+        false
+    }
+
     /// The workload's weight when the rate of a run is divided among its workloads.
     fn share(&self) -> f64 {
         1.0

@@ -33,22 +33,13 @@ pub(super) async fn some(worker: &mut Worker, session: &Session, shared: &Shared
         let tag = worker.random.random_range(0..TAGS);
         of = order(tag, shared.slot(tag, worker.random.random_range(0..ORDERS_OF_TAG)).number);
     }
-    let asked = asked(session, level);
     match worker.random.random_range(0..10) {
-        0..6 => {
-            let access = shared.any_way(&shared.by_user, worker);
-            let pending = worker.process.invoke_with("list", user, Value::Null, asked);
-            let bounds = ScanBounds::Tag(encoded(user).into());
-            match access.page(ScanRequest { bounds, level, rows_max: ROWS_MAX, ..ScanRequest::default() }).await {
-                Ok(page) => pending.ok_with(page.body.rows.iter().map(row_json).collect(), from(&page.header)),
-                Err(lost) => lose(pending, &lost),
-            }
-        }
+        0..6 => list(worker, session, shared, user, level).await,
         choice => {
             let (f, key, table_access) =
                 if choice < 8 { ("sum", user, &shared.sums) } else { ("merged", of.as_str(), &shared.merged) };
             let access = shared.any_way(table_access, worker);
-            let pending = worker.process.invoke_with(f, key, Value::Null, asked);
+            let pending = worker.process.invoke_with(f, key, Value::Null, asked(session, level));
             match access.read(format!("{{{}}}", encoded(key)), level).await {
                 Ok(answer) => {
                     let value = answer.body.as_ref().map(|found| document(&found.value));
@@ -57,6 +48,17 @@ pub(super) async fn some(worker: &mut Worker, session: &Session, shared: &Shared
                 Err(lost) => lose(pending, &lost),
             }
         }
+    }
+}
+
+/// Reads the list of a user.
+pub(super) async fn list(worker: &mut Worker, session: &Session, shared: &Shared, user: &str, level: ReadLevel) {
+    let access = shared.any_way(&shared.by_user, worker);
+    let pending = worker.process.invoke_with("list", user, Value::Null, asked(session, level));
+    let bounds = ScanBounds::Tag(encoded(user).into());
+    match access.page(ScanRequest { bounds, level, rows_max: ROWS_MAX, ..ScanRequest::default() }).await {
+        Ok(page) => pending.ok_with(page.body.rows.iter().map(row_json).collect(), from(&page.header)),
+        Err(lost) => lose(pending, &lost),
     }
 }
 

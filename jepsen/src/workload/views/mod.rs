@@ -7,24 +7,29 @@
 //! documents for the lists and the sums, because a field is missing. Another client, the watcher, requests the state of
 //! the views, compares them with their sources, and now and then pauses the view of sums for a moment.
 //!
+//! For most of the time, the user is the [`owner`] of the orders, so the lists and the sums are local views. An order is
+//! at home while its tag is that of its user. In every second period, clients write only orders that stay at home. The
+//! cluster then removes its notices, and the next foreign writes need new ones.
+//!
 //! At the end all sources and views are read through every node, also from the node's own replicas. The comparisons
 //! must find no difference, and must count the bad documents correctly. The versions of all rows are listed, because
 //! they show what really happened, even for writes without an answer.
 
 mod ask;
+mod owner;
 mod watch;
 
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use futures::FutureExt as _;
-use futures::future::{BoxFuture, try_join};
+use futures::future::{BoxFuture, try_join3};
 use futures::{StreamExt as _, stream};
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 use serde_json::{Value, json};
 use trivet::client::ReadFrom;
-use trivet::types::{Action, Operation, Timestamp, Write};
+use trivet::types::{Action, Operation, ReadLevel, Timestamp, Write};
 use trivet::wire::admin::NewTable;
 
 use super::access::{Access, TableAccess};
@@ -80,9 +85,15 @@ partition_by = "order"
 ];
 
 const CLIENTS: usize = 8;
-/// Number of tags. Several orders share a tag, so that there can be batches.
+/// Number of tags. Several orders share a tag, so that there can be batches. The first tags are those of [`USERS`].
 const TAGS: usize = 12;
 const ORDERS_OF_TAG: usize = 6;
+/// So many orders of a user's tag never get another user.
+const ORDERS_AT_HOME: usize = 3;
+/// Length of the periods with and without foreign writes. A notice is removed after about half of it.
+const PERIOD_NS: u64 = 4_000_000_000;
+/// The share of the writes of orders that a fresh list follows at once, while the view is most likely to lag.
+const LISTED_AT_ONCE: f64 = 0.5;
 /// The users. One name has characters that must be encoded in the keys of views.
 const USERS: [&str; 8] = ["u0", "u1", "u2", "u3", "u4", "u5", "u6", "y/z {ü}"];
 const STATES: [&str; 4] = ["open", "paid", "shipped", CANCELLED];
@@ -134,7 +145,11 @@ impl Workload for Views {
 
     fn promise(&self) -> &'static str {
         "a view equals its sources, applies each change once, is no older than stated or allowed, and shows a session \
-         its own writes"
+         its own writes, with and without an owner"
+    }
+
+    fn has_owner(&self) -> bool {
+        true
     }
 
     fn tables(&self) -> Vec<NewTable> {
@@ -151,11 +166,13 @@ impl Workload for Views {
             let shared = Shared::open(&context).await?;
             let working = drive(&context, &shared.orders, CLIENTS, |mut worker| {
                 let shared = &shared;
+                let clock = context.clock;
                 async move {
                     let mut session = Session::new(worker.number as u64);
                     while worker.pace.turn().await {
+                        let stays_home = !(clock.now_ns() / PERIOD_NS).is_multiple_of(2);
                         match worker.random.random_range(0..100) {
-                            0..30 => write_orders(&mut worker, &mut session, shared).await,
+                            0..30 => write_orders(&mut worker, &mut session, shared, stays_home).await,
                             30..38 => write_note(&mut worker, &mut session, shared).await,
                             _ => ask::some(&mut worker, &session, shared).await,
                         }
@@ -163,7 +180,9 @@ impl Workload for Views {
                     Ok(())
                 }
             });
-            try_join(working, watch::run(&context, &shared.orders)).await.map(|_| ())
+            try_join3(working, watch::run(&context, &shared.orders), owner::run(&context, &shared.orders))
+                .await
+                .map(|_| ())
         }
         .boxed()
     }
@@ -215,8 +234,12 @@ impl Workload for Views {
 
 impl Shared {
     async fn open(context: &Context) -> anyhow::Result<Shared> {
-        let slot = |number: usize| Mutex::new(Slot { number: number as u64, user: USERS[number % USERS.len()] });
-        let tag = |tag: usize| (0..ORDERS_OF_TAG).map(|at| slot(tag * ORDERS_OF_TAG + at)).collect();
+        let slot = |tag: usize, at: usize| {
+            let number = tag * ORDERS_OF_TAG + at;
+            let user = USERS.get(tag).copied().unwrap_or(USERS[number % USERS.len()]);
+            Mutex::new(Slot { number: number as u64, user })
+        };
+        let tag = |tag: usize| (0..ORDERS_OF_TAG).map(|at| slot(tag, at)).collect();
         Ok(Shared {
             orders: TableAccess::open(context, ORDERS).await?,
             notes: TableAccess::open(context, NOTES).await?,
@@ -260,18 +283,24 @@ impl Session {
     }
 }
 
+/// The tag with this number, in braces.
+fn tag_text(tag: usize) -> String {
+    USERS.get(tag).map_or_else(|| format!("{{g{tag}}}"), |user| format!("{{{}}}", views::encoded(user)))
+}
+
 fn order(tag: usize, number: u64) -> String {
-    format!("{{g{tag}}}{number}")
+    format!("{}{number}", tag_text(tag))
 }
 
 /// Writes or deletes one order, or several orders of a tag in one batch.
-async fn write_orders(worker: &mut Worker, session: &mut Session, shared: &Shared) {
-    let tag = worker.random.random_range(0..TAGS);
-    let first = worker.random.random_range(0..ORDERS_OF_TAG);
+async fn write_orders(worker: &mut Worker, session: &mut Session, shared: &Shared, stays_home: bool) {
+    let (tags, orders) = if stays_home { (USERS.len(), ORDERS_AT_HOME) } else { (TAGS, ORDERS_OF_TAG) };
+    let tag = worker.random.random_range(0..tags);
+    let first = worker.random.random_range(0..orders);
     let is_batch = worker.random.random_range(0..100) < 25;
     let count = if is_batch { worker.random.random_range(2..4) } else { 1 };
     let (mut rows, mut users, mut gone) = (Vec::new(), Vec::new(), Vec::new());
-    for at in (0..count).map(|step| (first + step) % ORDERS_OF_TAG) {
+    for at in (0..count).map(|step| (first + step) % orders) {
         let slot = shared.slot(tag, at);
         users.push(slot.user);
         if worker.random.random_range(0..100) < 12 {
@@ -279,7 +308,8 @@ async fn write_orders(worker: &mut Worker, session: &mut Session, shared: &Share
             gone.push(at);
             continue;
         }
-        let moves = worker.random.random_range(0..100) < 35;
+        let may_move = tag >= USERS.len() || at >= ORDERS_AT_HOME;
+        let moves = may_move && worker.random.random_range(0..100) < 60;
         let user = if moves { USERS.choose(&mut worker.random).copied().unwrap_or(slot.user) } else { slot.user };
         let status = STATES.choose(&mut worker.random).copied().unwrap_or_default();
         shared.set(tag, at, Slot { user, ..slot });
@@ -294,13 +324,18 @@ async fn write_orders(worker: &mut Worker, session: &mut Session, shared: &Share
         }
         rows.push((key, document));
     }
-    let key = if is_batch { format!("{{g{tag}}}") } else { rows[0].0.clone() };
+    let key = if is_batch { tag_text(tag) } else { rows[0].0.clone() };
     session.order = rows[0].0.clone();
     session.users = users;
     write(worker, session, &shared.orders, &key, is_batch, rows).await;
     for at in gone {
         let slot = shared.slot(tag, at);
         shared.set(tag, at, Slot { number: shared.fresh(), ..slot });
+    }
+
+    if worker.random.random_bool(LISTED_AT_ONCE) {
+        let user = session.users.choose(&mut worker.random).expect("a write has an order");
+        ask::list(worker, session, shared, user, ReadLevel::Linearizable).await;
     }
 }
 
