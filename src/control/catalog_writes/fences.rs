@@ -12,7 +12,8 @@
 //! version, so the two exclude each other.
 //!
 //! A read of a view asks the view's sources, not its own leader. So the first shard of a view's first source also gets the
-//! fence. That source has no announcement, and continues to serve.
+//! fence. If that source has ever had an owner, all its shards do, because a local read asks only one. The source has no
+//! announcement, and continues to serve.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -216,8 +217,10 @@ impl<'a> FenceProgress<'a> {
 
             // A source that gives up its own name keeps the greater step.
             let source = entry.descriptor.view.as_ref().and_then(|view| directory.table(*view.sources.first()?));
-            if let Some(first) = source.and_then(|source| source.shards.iter().next()) {
-                needed.entry(first.id).or_insert_with(|| (first.clone(), step(FenceStep::Raise)));
+            let Some(source) = source else { continue };
+            let fenced = if directory.locality(source.descriptor.id).is_some() { usize::MAX } else { 1 };
+            for shard in source.shards.iter().take(fenced) {
+                needed.entry(shard.id).or_insert_with(|| (shard.clone(), step(FenceStep::Raise)));
             }
         }
 
