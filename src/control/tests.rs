@@ -11,6 +11,7 @@ mod changes;
 mod copies;
 mod elastic;
 mod families;
+mod hot_keys;
 mod large_clusters;
 mod links;
 mod lost_coordinators;

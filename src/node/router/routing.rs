@@ -23,6 +23,7 @@ use trivet_base::types::{
 };
 use trivet_client::{Caller, Connection};
 use trivet_raft::Status;
+use trivet_shard::transactions::KeyAdmission;
 use trivet_shard::{Served, Shard};
 
 use super::metrics;
@@ -356,14 +357,15 @@ impl Routing {
         let pause = if redirect.is_some() && error.kind() == Kind::Redirect {
             Duration::ZERO
         } else if error.reason == Reason::KeyLocked {
-            LOCKED_WAIT
+            error.retry_after.unwrap_or(LOCKED_WAIT)
         } else {
             RETRY_WAIT + Duration::from_millis(random_u64() % 20)
         };
 
         // The node that has forwarded a request also repeats it.
         let now = self.member.clock().now();
-        if !policy.retries_after(&error) || context.forwarded || now + pause >= context.deadline {
+        let is_late = now + pause >= context.deadline || KeyAdmission::ends_call(&error, now, context.deadline);
+        if !policy.retries_after(&error) || context.forwarded || is_late {
             return Err(self.explain(error, state.take_failures(), descriptor));
         }
 

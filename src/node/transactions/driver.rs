@@ -10,7 +10,7 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, Wait, random_u64, sleep, spawn, waiting};
 use trivet_base::types::{Error, Kind, Outcome, Rank, Reason, Result, ShardDescriptor, Timestamp, Write};
 use trivet_shard::transactions::{
-    Ballot, Coordinating, Decide, Decided, TransactionStep, Vote, check_clocks, seniority,
+    Ballot, Coordinating, Decide, Decided, KeyAdmission, KeyClaim, TransactionStep, Vote, check_clocks, seniority,
 };
 use trivet_shard::{Command, Shard};
 
@@ -34,10 +34,14 @@ enum AttemptEnd {
     Unknown,
 }
 
+fn shards_changed() -> Error {
+    Error::new(Reason::WrongEpoch, "the shards of the transaction have changed; try again")
+}
+
 impl Transactions {
     /// Commits a transaction on encoded keys. `shard` is the local replica of the shard that owns the first key.
     ///
-    /// Errors: those of a write; `KEY_LOCKED` if other transactions were in the way for a second; `CLOCKS_APART`.
+    /// Errors: those of a write; `KEY_LOCKED` if other transactions were in the way for too long; `CLOCKS_APART`.
     pub async fn run(
         self: &Arc<Self>,
         shard: &Arc<Shard>,
@@ -68,6 +72,7 @@ impl Transactions {
         let mut pause = CONFLICT_PAUSE.0;
         loop {
             let error = match self.attempt(shard, whole, rank, deadline).await {
+                Err(error) if KeyAdmission::ends_call(&error, clock.now(), deadline) => return Err(error),
                 Err(error) if matches!(error.reason, Reason::KeyLocked | Reason::Conflict) => error,
                 ended => return ended,
             };
@@ -93,10 +98,11 @@ impl Transactions {
         }
         self.fitness.refuse_write(shard)?;
         shard.admit(rank)?;
+        shard.await_permits(&whole.write, deadline).await?;
 
         let shards = parts::by_shard(&self.member.directory(), whole.write.keys())?;
         let Some(((first, _), others)) = shards.split_first().filter(|((first, _), _)| first.id == shard.id()) else {
-            return Err(Error::new(Reason::WrongEpoch, "the shards of the transaction have changed; try again"));
+            return Err(shards_changed());
         };
 
         self.count_attempt(first.table, &whole.write, others.len());
@@ -134,6 +140,34 @@ impl Transactions {
         others.iter().map(|(other, _)| self.member.replicas().get(other.id).filter(is_beside)).collect()
     }
 
+    /// Waits until no undecided attempt of this node conflicts with a transaction.
+    async fn claim_keys(
+        &self,
+        shard: &Shard,
+        whole: &Write,
+        shards: &KeysByShard,
+        deadline: Instant,
+    ) -> Result<KeyClaim> {
+        let is_own = |key: &Bytes| parts::lies_in(&shards[0].0, key);
+        let claim = self.admission.admit(whole, is_own, self.member.clock(), deadline).await?;
+        if !claim.has_waited() {
+            return Ok(claim);
+        }
+
+        // After an election or a split, the whole queue would otherwise prepare in vain.
+        if !shard.is_leader() {
+            return Err(shard.not_leader());
+        }
+        let directory = self.member.directory();
+        for (planned, keys) in shards {
+            let current = parts::locate(&directory, &keys[0])?;
+            if (current.id, current.epoch) != (planned.id, planned.epoch) {
+                return Err(shards_changed());
+            }
+        }
+        Ok(claim)
+    }
+
     /// Runs one attempt in a task of its own, which ends its locks after the answer, and even if the caller has left.
     async fn in_two_phases(
         self: &Arc<Self>,
@@ -142,6 +176,7 @@ impl Transactions {
         shards: KeysByShard,
         deadline: Instant,
     ) -> Result<Outcome> {
+        let claim = self.claim_keys(shard, &whole.write, &shards, deadline).await?;
         let coordinating = shard.coordinate(shards[0].1[0].clone())?;
         // A node keeps the replica of a dropped table only for the attempts that it knows. So check that the table
         // still exists, now that the attempt is registered.
@@ -155,6 +190,8 @@ impl Transactions {
             let parts = shards.into_iter().map(|(shard, _)| parts::part(shard, &whole.write)).collect();
             let mut locked = Vec::new();
             let decided = this.decide(&shard, (&whole, parts), &coordinating, &mut locked, deadline).await;
+            // The next attempt can prepare its other keys while this one finishes.
+            drop(claim);
 
             let end = match &decided {
                 Ok(Decided { outcome, is_committed: true }) => AttemptEnd::Committed(outcome.timestamp),

@@ -26,6 +26,7 @@ use parking_lot::Mutex;
 pub use partners::{PartnersAsk, TablePair};
 pub(crate) use sweeper::CommitRecordAsk;
 pub use sweeper::HostsKeyAsk;
+use trivet_shard::transactions::KeyAdmission;
 
 use crate::membership::Member;
 use crate::replicas::Fitness;
@@ -34,6 +35,7 @@ use crate::replicas::Fitness;
 pub struct Transactions {
     member: Arc<Member>,
     fitness: Arc<Fitness>,
+    admission: Arc<KeyAdmission>,
     /// A sentence about the transaction that has held its locks longest, if that is too long.
     stuck: Mutex<Option<String>>,
     partners: Mutex<partners::Partners>,
@@ -43,9 +45,11 @@ pub struct Transactions {
 impl Transactions {
     /// Creates the `Transactions` of a node. [`Transactions::sweep`] must run beside them.
     pub fn new(member: Arc<Member>, fitness: Arc<Fitness>) -> Arc<Transactions> {
+        let admission = Arc::default();
         Arc::new(Transactions {
             member,
             fitness,
+            admission,
             stuck: Mutex::default(),
             partners: Mutex::default(),
             calls: Mutex::default(),

@@ -41,9 +41,14 @@ pub(super) fn by_shard<'a>(
     Ok(groups)
 }
 
+/// Whether an encoded key lies in a shard.
+pub(super) fn lies_in(shard: &ShardDescriptor, encoded: &[u8]) -> bool {
+    shard.start[..] <= *encoded && *encoded < shard.end[..]
+}
+
 /// The part of a transaction that lies in one shard.
 pub(super) fn part(shard: Arc<ShardDescriptor>, whole: &Write) -> TransactionPart {
-    let owns = |key: &Bytes| shard.start[..] <= key[..] && key[..] < shard.end[..];
+    let owns = |key: &Bytes| lies_in(&shard, key);
     let conditions = whole.conditions.len() as u32;
     let operations = whole.operations.len() as u32;
 

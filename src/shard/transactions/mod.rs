@@ -10,7 +10,8 @@
 //! 3. *Finish*, in the other shards. Their locks become versions. Then the coordinator may *forget* its record.
 //!
 //! A shard that holds a lock for long asks the coordinator to *resolve* the attempt. Without a commit record, the
-//! coordinator makes the attempt void. Attempts that want the same key wait for it at the leader (`turns`).
+//! coordinator makes the attempt void. Transactions that want the same key wait first on the node of their coordinator
+//! (`admission`), and then at the leader of the key (`turns`).
 //!
 //! Invariants
 //! - No attempt is both committed and void: both are decided in the coordinator's log, and the first wins.
@@ -21,9 +22,11 @@
 //!   for the locks on their keys (`waiting`).
 //! - A shard without locks does no work for transactions.
 
+mod admission;
 mod codec;
 mod coordinating;
 mod joint;
+mod key_queues;
 #[cfg(test)]
 mod model;
 mod pending;
@@ -32,6 +35,7 @@ mod steps;
 mod turns;
 mod waiting;
 
+pub use admission::{KeyAdmission, KeyClaim};
 pub use codec::{decode_answer, encode_answer};
 pub use coordinating::Coordinating;
 pub(crate) use coordinating::Coordination;

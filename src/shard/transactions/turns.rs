@@ -1,6 +1,7 @@
 //! Queues the writers of each key at the leader, so that transactions on a hot key wait instead of starting again.
 //!
 //! The queues are only in memory, and no guarantee rests on them: the log still refuses a write that meets a lock.
+//! They stay short, because each node sends only one attempt at a time to lock a key (`admission`).
 //!
 //! An attempt enters the queues of all its keys when it begins, and every shard orders attempts by that time. So an
 //! attempt usually waits only for earlier ones, and such waits form no cycle. A delayed message can let a later attempt
@@ -8,20 +9,20 @@
 //!
 //! A plain write and a coordinator's part lock nothing. They wait only for locks, and never for each other.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::time::Duration;
 
-use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Clock, Instant, random_u64};
-use trivet_base::types::{Error, Reason, Result, Timestamp, Write};
+use trivet_base::types::{Reason, Result, Timestamp, Write};
 
+use super::key_queues::{KeyQueues, RUNNING, Ticket, key_uses};
 use super::pending::locked;
 use super::steps::Attempt;
 use super::waiting::{HEADROOM, LOCK_WAIT_MAX};
-use crate::handle::{OVERLOADED_RETRY, Shard};
+use crate::handle::Shard;
 use crate::state::State;
 
 /// Longest wait of an attempt. A client repeats its call after a second, and the decision must come before that.
@@ -34,12 +35,8 @@ const ABANDONED_AFTER_MS: u64 = 2_000;
 const SKEW_MAX_US: u64 = 250_000;
 /// Random ticks tell the attempts of one microsecond apart.
 const TICKS_PER_US: u64 = 1_024;
-/// Maximum number of entries in all queues of a shard.
-const ENTRIES_MAX: usize = 65_536;
 /// Number of aborted attempts that a shard remembers.
 const ABORTED_MAX: usize = 1_024;
-/// The rank of a `Prepare` that is proposed, but whose locks are not applied yet.
-const PROPOSED: u64 = 0;
 
 /// The seniority of an attempt that begins now. Its steps and locks store it in their field `since`.
 ///
@@ -52,59 +49,6 @@ fn ticks(clock: &Clock) -> u64 {
     clock.machine_us().saturating_mul(TICKS_PER_US)
 }
 
-/// The place of a writer in the queues of its keys. The least ticket is first.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-struct Ticket {
-    rank: u64,
-    arrival: u64,
-}
-
-/// What a writer does with one key.
-struct KeyUse {
-    since: Timestamp,
-    /// False if the writer only tests the key.
-    changes: bool,
-}
-
-#[derive(Default)]
-struct KeyQueues {
-    entries: BTreeMap<(Bytes, Ticket), KeyUse>,
-    arrivals: u64,
-}
-
-impl KeyQueues {
-    fn enter(&mut self, write: &Write, ticket: Ticket, since: Timestamp) {
-        for (key, changes) in key_uses(write) {
-            self.entries.entry((key.clone(), ticket)).or_insert(KeyUse { since, changes });
-        }
-    }
-
-    fn leave(&mut self, write: &Write, ticket: Ticket) {
-        for key in write.keys() {
-            self.entries.remove(&(key.clone(), ticket));
-        }
-    }
-
-    /// The seniority of the first writer before a ticket that conflicts with a write.
-    fn first_conflict(&self, write: &Write, before: Ticket) -> Option<Timestamp> {
-        key_uses(write).find_map(|(key, changes)| {
-            let mut ahead = self.entries.range((key.clone(), Ticket::default())..(key.clone(), before));
-            ahead.find(|(_, other)| changes || other.changes).map(|(_, other)| other.since)
-        })
-    }
-
-    /// The seniority of a proposed `Prepare` that conflicts with a write.
-    fn proposed_conflict(&self, write: &Write) -> Option<Timestamp> {
-        self.first_conflict(write, Ticket { rank: PROPOSED, arrival: u64::MAX })
-    }
-}
-
-/// Each key of a write, and whether the write changes it. The changed keys come first.
-fn key_uses(write: &Write) -> impl Iterator<Item = (&Bytes, bool)> {
-    let changed = write.operations.iter().map(|operation| (&operation.key, true));
-    changed.chain(write.conditions.iter().map(|condition| (&condition.key, false)))
-}
-
 /// The seniority of the first lock that is in the way of a write.
 fn first_lock(state: &State, write: &Write) -> Option<Timestamp> {
     state.pending.conflicts(write).next().map(|lock| lock.since)
@@ -113,7 +57,8 @@ fn first_lock(state: &State, write: &Write) -> Option<Timestamp> {
 /// The queues of one shard.
 #[derive(Default)]
 pub(crate) struct Turns {
-    queues: Mutex<KeyQueues>,
+    /// Each writer with its seniority. A `Prepare` is running from its proposal until its locks are applied.
+    queues: Mutex<KeyQueues<Timestamp>>,
     /// Notifies when a writer has left the queues.
     left: watch::Sender<()>,
     /// The nonces of the latest aborted attempts.
@@ -147,7 +92,7 @@ pub struct Turn<'a> {
 
 impl Drop for Turn<'_> {
     fn drop(&mut self) {
-        self.shard.turns.queues.lock().leave(self.write, self.ticket);
+        self.shard.turns.queues.lock().leave(key_uses(self.write), self.ticket);
         self.shard.turns.left.send_replace(());
     }
 }
@@ -185,7 +130,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Finds what is in the way. If nothing is, a locking writer counts as proposed from now on.
+    /// Finds what is in the way. If nothing is, a locking writer counts as running from now on.
     fn take_or_find_blocker(&mut self, kind: WriterKind) -> Option<Blocker> {
         // A `Prepare` leaves the queues after its locks are applied. So read the state while the queues cannot change.
         let mut queues = self.shard.turns.queues.lock();
@@ -193,14 +138,15 @@ impl Turn<'_> {
             return Some(Blocker { since, is_lock: true });
         }
 
-        let ahead = match kind {
-            WriterKind::Locking => queues.first_conflict(self.write, self.ticket),
-            WriterKind::Immediate => queues.proposed_conflict(self.write),
+        let before = match kind {
+            WriterKind::Locking => self.ticket,
+            WriterKind::Immediate => Ticket::AFTER_RUNNING,
         };
+        let ahead = queues.conflicts(key_uses(self.write), before).next().copied();
         if let (None, WriterKind::Locking) = (ahead, kind) {
-            queues.leave(self.write, self.ticket);
-            self.ticket.rank = PROPOSED;
-            queues.enter(self.write, self.ticket, self.since.unwrap_or_default());
+            queues.leave(key_uses(self.write), self.ticket);
+            self.ticket.rank = RUNNING;
+            queues.enter(key_uses(self.write), self.ticket, &self.since.unwrap_or_default());
         }
         ahead.map(|since| Blocker { since, is_lock: false })
     }
@@ -226,18 +172,14 @@ impl Shard {
         let now = ticks(&self.clock);
         let skew = SKEW_MAX_US * TICKS_PER_US;
         let begun = since.map_or(now, |since| u64::MAX - since.0);
-        let rank = begun.clamp(now.saturating_sub(skew), now.saturating_add(skew)).max(PROPOSED + 1);
+        let rank = begun.clamp(now.saturating_sub(skew), now.saturating_add(skew)).max(RUNNING + 1);
 
         let mut queues = self.turns.queues.lock();
-        if queues.entries.len() >= ENTRIES_MAX {
-            let text = "too many writes wait for locks in this shard; slow down";
-            return Err(Error::new(Reason::Overloaded, text).with_retry_after(OVERLOADED_RETRY));
-        }
-        queues.arrivals += 1;
-        let ticket = Ticket { rank, arrival: queues.arrivals };
+        queues.check_space()?;
+        let ticket = Ticket { rank, arrival: queues.next_arrival() };
 
         // A plain write waits for any attempt. So it gets the least seniority, for which no attempt waits long.
-        queues.enter(write, ticket, since.unwrap_or_default());
+        queues.enter(key_uses(write), ticket, &since.unwrap_or_default());
         Ok(Turn { shard: self, write, ticket, since })
     }
 
@@ -270,7 +212,8 @@ impl Shard {
 
     fn is_unlocked(&self, write: &Write) -> bool {
         let queues = self.turns.queues.lock();
-        let is_proposed = !queues.entries.is_empty() && queues.proposed_conflict(write).is_some();
+        let is_proposed =
+            !queues.is_empty() && queues.conflicts(key_uses(write), Ticket::AFTER_RUNNING).next().is_some();
         !is_proposed && self.state().pending.check_unlocked(write).is_ok()
     }
 }
