@@ -20,7 +20,7 @@ use super::entropy::Random;
 use super::flood::FloodPlan;
 use super::links::{LinkFault, LinkPlan};
 use super::names::NameCalls;
-use super::owners::{OwnerChore, OwnerPlan, WriteKind};
+use super::owners::{OrderView, OwnerChore, OwnerPlan, WriteKind};
 use super::plan::{Fault, Loss, Plan};
 use super::rules::RulePlan;
 use super::shop::{Chore, ShopPlan};
@@ -244,9 +244,18 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
         // View maintenance must be interrupted between the two commands.
         Bug::CursorBeforeRows => plan.views(false).faults(&[Crash, Transfer]),
         // The new leader of a source must send an update while that of the old leader is not yet applied.
-        Bug::WatermarkFallsBack | Bug::IntakeTwice => plan.views(false).sync_ms(20).faults(&[Transfer, SlowDisk]),
+        Bug::WatermarkFallsBack | Bug::IntakeTwice => {
+            let views = vec![OrderView::BuyerTotals];
+            let plan = plan.slow_views(OwnerPlan { shards: 1, views, think: ms(30), ..OwnerPlan::simple() });
+            plan.sync_ms(50).faults(&[Transfer, Transfer, SlowDisk]).every_ms(100, 300)
+        }
         // A read must confirm the sources faster than the view applies an update.
-        Bug::EffectCountedAsEmpty | Bug::AnswerBeforeProjection => plan.views_with_quiet_shards().fast().sync_ms(20),
+        Bug::EffectCountedAsEmpty => plan.views_with_quiet_shards().fast().sync_ms(20),
+        // A write and its read must come while the worker waits for the update of another range.
+        Bug::AnswerBeforeProjection => {
+            let plan = plan.slow_views(OwnerPlan { foreign_per_mille: 1_000, think: ms(20), ..OwnerPlan::simple() });
+            Plan { clients: 3, storm: ms(3_000), ..plan }.sync_ms(50)
+        }
         // A follower of the view must lag by more than one page.
         Bug::QuietSpanFromAnywhere => plan.views_with_quiet_shards().fast().faults(&[SlowDisk, Partition]),
         // A view must be read on a node whose replica of the source lags.
