@@ -43,6 +43,15 @@ impl Member {
         self.replicas().get(shard.id).filter(|replica| replica.epoch() >= shard.epoch)
     }
 
+    /// The leader that the local replica of a shard knows. Without a replica: the last one that has answered, if it is
+    /// alive.
+    pub(crate) fn likely_leader(&self, shard: &ShardDescriptor) -> Option<NodeId> {
+        match self.current_replica(shard) {
+            Some(replica) => replica.leader().map(|(_, node)| node),
+            None => self.leader_hints.get(shard).filter(|&node| node != self.id() && self.is_alive(node)),
+        }
+    }
+
     /// The node that leads shard 0, as far as this node knows.
     pub fn system_leader(&self) -> Option<NodeId> {
         self.replicas().get(ShardId::SYSTEM).and_then(|shard| shard.leader()).map(|(_, node)| node)
@@ -109,14 +118,17 @@ impl Member {
         left.sort_by_key(|&node| self.is_alive(node));
 
         let mut asked = BTreeSet::new();
-        let mut hint = self.current_replica(shard).and_then(|replica| replica.leader()).map(|(_, leader)| leader);
+        let mut hint = self.likely_leader(shard);
         // The loop ends, because each node is asked at most once.
         while let Some(next) = hint.take().or_else(|| left.pop()) {
             if !asked.insert(next) {
                 continue;
             }
             match self.peers().ask_encoded(next, kind, question.clone(), timeout).await {
-                Ok(answer) => return Ok(answer),
+                Ok(answer) => {
+                    self.leader_hints.note(shard, next);
+                    return Ok(answer);
+                }
                 Err(error) if matches!(error.reason, Reason::Conflict | Reason::HistoryTrimmed) => return Err(error),
                 Err(error) => {
                     hint = error.leader;

@@ -14,6 +14,7 @@ use trivet_storage::Engine;
 use super::damage::Damage;
 use super::feed_times::FeedTimes;
 use super::identity::Identity;
+use super::leader_hints::LeaderHints;
 use super::options::MemberOptions;
 use super::quiet_spans::WorkerBoards;
 use super::recovery;
@@ -35,11 +36,12 @@ pub struct Member {
     damage: Arc<Damage>,
     pub(super) feed_times: FeedTimes,
     pub(crate) view_boards: WorkerBoards,
+    pub(crate) leader_hints: LeaderHints,
 }
 
 trivet_base::thread_safe!(
     Member: options, incarnation, identity, recovery, engine, peers, replicas, directory, directory_changed, life,
-    damage, feed_times, view_boards
+    damage, feed_times, view_boards, leader_hints
 );
 
 impl Member {
@@ -66,6 +68,7 @@ impl Member {
             life: Lifecycle::default(),
             feed_times: FeedTimes::default(),
             view_boards: WorkerBoards::default(),
+            leader_hints: LeaderHints::default(),
             options,
         });
 

@@ -10,7 +10,7 @@
 //! - `records`: stores named records about this node in its data directory.
 //! - `damage`: the damage that is known in this node's data.
 //! - `outage`: errors that name the table and the nodes that are down.
-//! - `leaders`: finds the leader of a shard and sends it a request.
+//! - `leaders`: finds the leader of a shard and sends it a request; `leader_hints`: remembers where it was.
 //! - `fences`: fences a shard whose table gives up its name.
 //! - `reach`: whether this node reaches the majorities that it needs to serve.
 //! - `clocks`: compares the wall clocks of the members.
@@ -29,6 +29,7 @@ pub(crate) mod feed_times;
 mod fences;
 mod former_names;
 mod identity;
+mod leader_hints;
 mod leaders;
 pub mod level;
 pub mod lineage;

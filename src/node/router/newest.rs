@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures::future::{join, join_all};
 use trivet_base::keyspace::SlotRange;
 use trivet_base::runtime::Instant;
-use trivet_base::types::{Epoch, Error, NodeId, Reason, ReplicaRole, Result, ShardDescriptor, ShardId, Timestamp};
+use trivet_base::types::{Epoch, Error, NodeId, Reason, Result, ShardDescriptor, ShardId, Timestamp};
 use trivet_shard::{LocalViews, Shard, State};
 
 use super::source_age::{SourceAge, has_its_link};
@@ -163,7 +163,7 @@ async fn newest_here(member: &Member, shard: ShardId, awaited: bool, deadline: I
 
 /// Requests the newest versions of these shards with few messages. If this node hosts a replica of a shard, the replica
 /// confirms its newest version itself, over the existing connection to its leader. The other shards are grouped by
-/// their preferred leaders, and each of these nodes gets one request. If a shard is still without an answer, its
+/// their likely leaders, and each of these nodes gets one request. If a shard is still without an answer, its
 /// current leader gets a separate request.
 pub async fn newest_of_shards(
     member: &Member,
@@ -178,8 +178,8 @@ pub async fn newest_of_shards(
         count += 1;
         match member.current_replica(shard) {
             Some(replica) => here.push((replica, shard)),
-            None => match shard.replicas.iter().find(|replica| replica.role == ReplicaRole::Voter) {
-                Some(first) => of_nodes.entry(first.node).or_default().push(shard),
+            None => match member.likely_leader(shard).or_else(|| shard.voter_nodes().next()) {
+                Some(leader) => of_nodes.entry(leader).or_default().push(shard),
                 None => alone.push(shard),
             },
         }

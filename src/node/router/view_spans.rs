@@ -177,7 +177,7 @@ fn by_leader(
     let mut by_leader: BTreeMap<NodeId, Vec<MissingSpans>> = BTreeMap::new();
     for (start, version) in versions {
         let Some(shard) = shard_at(start) else { continue };
-        let known = member.current_replica(&shard).and_then(|replica| replica.leader()).map(|(_, node)| node);
+        let known = member.likely_leader(&shard);
         let preferred = shard.replicas.iter().find(|replica| replica.role == ReplicaRole::Voter);
         if let Some(leader) = known.or(preferred.map(|replica| replica.node)) {
             by_leader.entry(leader).or_default().push((shard, version));

@@ -36,7 +36,7 @@ impl Transactions {
 
     /// Commits a step in a shard. Goes on to another node only if the step has had no effect.
     pub(super) async fn send(&self, shard: &ShardDescriptor, command: Command, deadline: Instant) -> Result<Outcome> {
-        let mut next = self.member.current_replica(shard).and_then(|replica| replica.leader()).map(|(_, node)| node);
+        let mut next = self.member.likely_leader(shard);
         let mut others = shard.replicas.iter().map(|replica| replica.node).filter(|&node| self.member.is_alive(node));
         let mut asked = Vec::new();
         let mut last = None;
@@ -53,7 +53,7 @@ impl Transactions {
                     next = error.leader;
                     last = Some(error);
                 }
-                answer => return answer,
+                answer => return answer.inspect(|_| self.member.leader_hints.note(shard, node)),
             }
         }
         Err(last.unwrap_or_else(|| self.member.no_leader(shard)))
