@@ -38,7 +38,7 @@ use parking_lot::Mutex;
 use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::{KeyRange, Layout};
 use trivet_base::runtime::{Instant, random_u64, sleep, sleep_until, yield_now};
-use trivet_base::types::{Epoch, Error, Position, Reason, Result, TableId, Timestamp};
+use trivet_base::types::{Epoch, Error, Level, Position, Reason, Result, TableId, Timestamp};
 use trivet_client::bulk::is_history_gone;
 use trivet_projection::BadDocuments;
 use trivet_shard::Shard;
@@ -146,6 +146,11 @@ pub(super) async fn run(
             continue;
         };
 
+        if pass_creation(&member, &shard).await.is_err() {
+            sleep(RETRY_WAIT).await;
+            continue;
+        }
+
         let throttle = Throttle::new(member.clock().now(), LoadCounts::of_replica(&shard));
         let state = shard.state();
         let worker = ViewWorker {
@@ -181,6 +186,17 @@ pub(super) async fn run(
         };
         worker.recover_from(&error).await;
     }
+}
+
+/// Gives an empty shard the version of its table's creation, so that the view gets its first position while it is
+/// built. Otherwise the shard's first write would update every range of the view.
+async fn pass_creation(member: &Member, shard: &Shard) -> Result<()> {
+    let directory = member.directory();
+    let state = shard.state();
+    if state.last_timestamp > Timestamp::ZERO || directory.level().level < Level::DELIVERY_MARKS {
+        return Ok(());
+    }
+    shard.pass(directory.created(state.table), member.clock().now() + ASK_TIMEOUT).await
 }
 
 /// The result of one of the worker's futures.
