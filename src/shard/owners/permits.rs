@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use trivet_base::runtime::Instant;
@@ -18,6 +19,10 @@ use crate::handle::Shard;
 use crate::proposing::command::Command;
 use crate::proposing::proposer::PendingKind;
 use crate::state::State;
+
+/// Pause after a wait for permits has failed. With it, the router answers before the deadline. A repeat at the last
+/// moment would leave the caller in doubt whether the write took effect.
+const REPEAT_AFTER: Duration = Duration::from_millis(20);
 
 impl Ledger {
     /// Refuses new versions of this shard's keys if an owner of theirs lacks its permit. Like a lock, this refusal has no
@@ -111,8 +116,12 @@ impl Shard {
         let has_ended = |state: &State| {
             state.ownership.generation != generation || owners.iter().all(|&owner| state.accepts_owner(owner))
         };
-        self.await_state(has_ended, deadline).await.map_err(|error| match error.reason {
-            Reason::KeyLocked => no_permit(),
+
+        // The answer must reach the caller in time, perhaps through another node.
+        let now = self.clock.now();
+        let until = now + deadline.saturating_duration_since(now) / 2;
+        self.await_state(has_ended, until).await.map_err(|error| match error.reason {
+            Reason::KeyLocked => no_permit().with_retry_after(REPEAT_AFTER),
             Reason::TooStale => self.not_leader(),
             _ => error,
         })

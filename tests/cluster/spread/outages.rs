@@ -58,6 +58,11 @@ async fn spread_orders(cluster: &Cluster, client: &Client) -> [[u64; 3]; GROUPS]
     groups
 }
 
+/// Whether a write without its permit may end with this reason. The deadline can pass during the client's last repeat.
+fn is_refusal(reason: Reason) -> bool {
+    matches!(reason, Reason::KeyLocked | Reason::ResultUndetermined)
+}
+
 fn shopper_in(client: &Client, prefix: &str, group: usize) -> Shopper {
     Shopper::new(client, name_in(prefix, group, GROUPS))
 }
@@ -113,7 +118,7 @@ async fn kill_beside_notices(cluster: &mut Cluster, nodes: &[u64], noticed: &mut
             for id in unpaid {
                 // The permit may have been revoked just before the kill.
                 let paid = stranded.pay(&id).await;
-                assert!(paid.as_ref().err().is_none_or(|error| error.reason == Reason::KeyLocked), "{paid:?}");
+                assert!(paid.as_ref().err().is_none_or(|error| is_refusal(error.reason)), "{paid:?}");
             }
             return;
         }
@@ -162,7 +167,7 @@ async fn users_of_healthy_groups_list_and_pay_under_faults_of_another_group() {
 
     refused.client = client.within(FUTILE_DEADLINE);
     let error = refused.pay(&unpaid).await.expect_err("the group of the user is down");
-    assert_eq!(error.reason, Reason::KeyLocked, "{error}");
+    assert!(is_refusal(error.reason), "{error}");
     let found = Orders::new(client.clone()).get(&unpaid, ReadLevel::Linearizable).await.expect("its group is healthy");
     assert_eq!(found.body.order.status, Status::AwaitingPayment);
     refused.client = client.clone();
