@@ -55,7 +55,7 @@ pub fn adopt(survey: &Survey<'_>, is_inherited: bool, is_measured: bool) -> Opti
     Some(spread.or_else(gathered).unwrap_or_else(|| homes.resized(widest, survey)))
 }
 
-/// The homes that have a whole slice. The other slices belong to the home with most of their nodes.
+/// The homes that have a whole slice. The other slices belong to the home with most of their nodes, if one has any.
 fn find_homes(survey: &Survey<'_>) -> Option<HomeMap> {
     let slices = slices(survey);
 
@@ -73,7 +73,15 @@ fn find_homes(survey: &Survey<'_>) -> Option<HomeMap> {
             false => other.iter().all(stays) && voters.iter().all(|node| other.contains(node) || !stays(node)),
         })
     };
-    let homes: Vec<_> = places.iter().copied().filter(|&(voters, carrier)| !is_superseded(voters, carrier)).collect();
+    let mut homes: Vec<_> =
+        places.iter().copied().filter(|&(voters, carrier)| !is_superseded(voters, carrier)).collect();
+
+    // A slice that has left all these homes has almost reached a new one. Taking it back would copy it twice more.
+    for slice in slices.iter().filter(|slice| slice.voters.iter().all(stays)) {
+        if !homes.is_empty() && homes.iter().all(|(voters, _)| voters.is_disjoint(&slice.voters)) {
+            homes.push((&slice.voters, slice.carrier));
+        }
+    }
 
     let home_of = |slice: &Slice| {
         let closeness = |&at: &usize| (homes[at].0.intersection(&slice.voters).count(), homes[at].1 == slice.carrier);

@@ -107,11 +107,11 @@ impl HomeMap {
     /// The home with the most nodes that have to be replaced anyway, or else the one on the fullest nodes.
     fn most_dispensable(&self, survey: &Survey<'_>) -> usize {
         let counts = self.counts();
-        let is_unfit =
+        let must_leave =
             |node: &&NodeId| !survey.hosts.contains_key(node) || survey.situation.faults.disks.is_short(**node);
         let rank = |&home: &usize| {
             let voters = self.voters[home].iter();
-            (voters.clone().filter(is_unfit).count(), voters.map(|node| counts[node]).sum::<usize>())
+            (voters.clone().filter(must_leave).count(), voters.map(|node| counts[node]).sum::<usize>())
         };
         (0..self.width()).max_by_key(rank).expect("a family has a home")
     }

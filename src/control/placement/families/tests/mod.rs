@@ -63,6 +63,30 @@ fn a_busy_family_grows_from_three_nodes_to_nine_and_drains_back_without_needless
 }
 
 #[test]
+fn a_new_planner_takes_no_slice_back_that_has_almost_reached_its_home() {
+    let mut world = calm(9, 1);
+    world.family.mix = Some(JOB);
+    world.load = 2 * HOT;
+    world.settle();
+    assert_eq!(world.spread(), (3, 3, 3));
+
+    // One slice has no carrier yet, and one of its replicas is still in another home.
+    let shards = &mut world.cluster.inventory.shards;
+    let mut members: Vec<_> = shards.iter_mut().filter(|shard| world.family.tables.contains(&shard.table)).collect();
+    let carrier = members[0].carrier;
+    let elsewhere = members.iter().find(|shard| shard.carrier != carrier).unwrap().replicas[0].node;
+    members.iter_mut().filter(|shard| shard.carrier == carrier).for_each(|shard| shard.carrier = None);
+    let leader = members[0].leader;
+    members[0].replicas.iter_mut().find(|replica| Some(replica.node) != leader).unwrap().node = elsewhere;
+
+    world.change_planner();
+    world.moved_slots = 0;
+    world.settle();
+    assert_eq!(world.spread(), (3, 3, 3));
+    assert!(world.moved_slots < SLOTS as usize / 2, "only that replica must move, not {} slots", world.moved_slots);
+}
+
+#[test]
 fn a_load_spreads_only_where_that_is_faster() {
     let cases = [
         (PLAIN, 3, 1),
