@@ -54,21 +54,21 @@ impl Restore<'_> {
         let families: Vec<_> = plan.tables.iter().map(|table| wanted_family(plan, table, &present)).collect();
 
         for (at, family) in families.iter().enumerate() {
-            // The replaced tables stay in their family until they are dropped, so it can lack room.
+            // The replaced tables stay in their family until they are dropped, so it can be full.
             let joining = plan.tables.iter().filter(|table| family.contains(&table.names.name));
             let joining: BTreeSet<String> = joining.map(|table| table.names.staging.clone()).collect();
-            let has_room = |name: &&String| {
+            let has_space = |name: &&String| {
                 present.get(*name).is_none_or(|it| it.family.union(&joining).count() <= FAMILY_TABLES_MAX)
             };
             let existing = family.intersection(&staying).next();
-            if let Some(full) = existing.filter(|name| !has_room(name)) {
+            if let Some(full) = existing.filter(|name| !has_space(name)) {
                 plan.notes
                     .push(format!("{} does not join the family of {full}, which is full", plan.tables[at].names.name));
             }
 
             let earlier =
                 plan.tables[..at].iter().find(|table| table.is_hashed() && family.contains(&table.names.name));
-            let beside = existing.filter(has_room).or(earlier.map(|table| &table.names.staging)).cloned();
+            let beside = existing.filter(has_space).or(earlier.map(|table| &table.names.staging)).cloned();
 
             // An approval covers each change only once, so a continued restore omits those that it has made.
             let table = &mut plan.tables[at];

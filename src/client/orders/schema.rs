@@ -241,7 +241,7 @@ async fn view(client: &Client, name: &'static str, definition: &str, options: &S
         return Ok(made);
     }
 
-    // A family shares its split points, so a view with more shards would split all its tables.
+    // A view lies where its source does, so further shards would only cost processor time.
     let source = sources_of(definition).next().expect("each view of orders has a source");
     let shards = admin.table(source).await?.shards.len().clamp(1, SHARDS_MAX as usize);
     made(admin.create_view(NewView::of(&format!("shards = {shards}\n{definition}"))).await)

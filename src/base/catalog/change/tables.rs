@@ -168,8 +168,8 @@ pub fn create_table_cut_at(
         let voters = replicas.iter().filter(|replica| replica.role == ReplicaRole::Voter);
         let founders = voters.map(|replica| replica.id).collect();
         let range = (start.to_vec(), end.to_vec());
-        let unasked = shards.len() >= requested;
-        let shard = ShardDescriptor { founders, unasked, ..ShardDescriptor::new(id, table.id, range, replicas) };
+        let mut shard = ShardDescriptor { founders, ..ShardDescriptor::new(id, table.id, range, replicas) };
+        shard.unasked = shards.len() >= requested;
         draft.put_fresh(&RowKey::Shard(table.id, id), &shard);
         shards.push(shard);
     }
