@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures::future::join_all;
+use futures::future::{join_all, try_join_all};
 use tokio::sync::oneshot;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, Wait, random_u64, sleep, spawn, waiting};
@@ -117,10 +117,13 @@ impl Transactions {
 
         // Guests of one carrier share a log, so one entry commits the transaction in all of them.
         if let Some(guests) = self.guests_beside(shard, others) {
+            // One guest after the other would take so long that the first permits are revoked again.
+            let permits = Vec::from_iter(guests.iter().map(|guest| guest.await_permits(&whole.write, deadline)));
+            try_join_all(permits).await?;
+
             for (guest, (_, keys)) in guests.iter().zip(others) {
                 guest.admit(rank)?;
                 guest.load().count(&keys[0]);
-                guest.await_permits(&whole.write, deadline).await?;
                 guest.await_unlocked(&whole.write, None, deadline).await?;
             }
 

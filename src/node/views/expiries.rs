@@ -1,6 +1,7 @@
 //! The next expiries of a shard's rows, within a limit on memory.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 use bytes::Bytes;
 use trivet_storage::budget::Evict;
@@ -16,12 +17,21 @@ pub(super) struct Expiries {
     bytes_max: usize,
     /// The earliest expiry that was forgotten since the last scan began.
     forgotten_ms: Option<u64>,
+    /// The postponed rows have expired at the start of this range or later, and are due by its end.
+    postponed_ms: Option<RangeInclusive<u64>>,
 }
 
 impl Expiries {
     /// An empty set that takes at most `bytes_max` bytes of memory.
     pub fn new(bytes_max: usize) -> Expiries {
-        Expiries { by_time: BTreeSet::new(), by_key: BTreeMap::new(), bytes: 0, bytes_max, forgotten_ms: None }
+        Expiries {
+            by_time: BTreeSet::new(),
+            by_key: BTreeMap::new(),
+            bytes: 0,
+            bytes_max,
+            forgotten_ms: None,
+            postponed_ms: None,
+        }
     }
 
     /// Notes the newest version of a key: when it expires, or `None` if it is a deletion or never expires.
@@ -46,9 +56,18 @@ impl Expiries {
         due.take(rows_max).map(|(_, key)| key.clone()).collect()
     }
 
-    /// The first of the known expiries.
+    /// Makes an expired row due again at a later time.
+    pub fn postpone(&mut self, key: &[u8], due_ms: u64) {
+        let latest_ms = self.postponed_ms.as_ref().map_or(due_ms, |known| due_ms.max(*known.end()));
+        self.postponed_ms = Some(self.earliest_ms().unwrap_or_default()..=latest_ms);
+        self.note(key, Some(due_ms));
+    }
+
+    /// No known row expires before this time.
     pub fn earliest_ms(&self) -> Option<u64> {
-        self.by_time.first().map(|(expires_ms, _)| *expires_ms)
+        let &(first_ms, _) = self.by_time.first()?;
+        let postponed = self.postponed_ms.as_ref().filter(|postponed| postponed.contains(&first_ms));
+        Some(postponed.map_or(first_ms, |postponed| *postponed.start()))
     }
 
     /// Whether a forgotten row may have expired. If so, the caller must note all rows again.

@@ -32,6 +32,8 @@ use crate::replicas::Fitness;
 const CHECK_INTERVAL: Duration = Duration::from_millis(100);
 /// Pause after a failure.
 const RETRY_WAIT: Duration = Duration::from_millis(500);
+/// How long the deletion of a foreign row is put off while its permit is requested.
+const PERMIT_WAIT_MS: u64 = 300;
 /// Maximum number of rows that one batch deletes.
 const BATCH_ROWS: usize = 64;
 /// Maximum number of rows or changes read at once.
@@ -140,7 +142,7 @@ impl Deleter<'_> {
         let due = self.expiries.lock().due(now_ms, BATCH_ROWS);
         let has_more_due = due.len() == BATCH_ROWS;
         if !due.is_empty() {
-            self.delete(due).await?;
+            self.delete(due, now_ms).await?;
         }
         if has_more_due {
             return Ok(Duration::ZERO);
@@ -210,8 +212,17 @@ impl Deleter<'_> {
     }
 
     /// Deletes rows, unless one of them has not expired.
-    async fn delete(&mut self, keys: Vec<Bytes>) -> Result<()> {
+    async fn delete(&mut self, mut keys: Vec<Bytes>, now_ms: u64) -> Result<()> {
         self.fitness.refuse_write(self.shard)?;
+
+        // The home of a foreign row's owner may be down, and the other rows must not wait for it.
+        for key in self.shard.request_permits_to_delete(&keys).await? {
+            self.expiries.lock().postpone(&key, now_ms + PERMIT_WAIT_MS);
+            keys.retain(|other| *other != key);
+        }
+        if keys.is_empty() {
+            return Ok(());
+        }
 
         let earliest_ms = self.expiries.lock().earliest_ms().unwrap_or_default();
         let deadline = self.member.clock().now() + ASK_TIMEOUT;

@@ -89,9 +89,7 @@ impl Shard {
 
             let outcome = match self.write(epoch, write, deadline).await {
                 // No router repeats this write. The repeat waits for the permits of foreign rows.
-                Err(error) if error.reason == Reason::KeyLocked && self.shared.missing_permits.has_refused(keys) => {
-                    continue;
-                }
+                Err(error) if self.has_lacked_permit(&error, keys.iter()) => continue,
                 written => written?.body,
             };
 

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet_base::runtime::Instant;
 use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::{Instant, spawn_blocking};
 use trivet_base::types::{Epoch, Error, Outcome, Reason, Result, Slot, Timestamp, Write};
 use trivet_storage as storage;
 use trivet_storage::mvcc::Version;
@@ -95,6 +95,35 @@ impl Shard {
     /// Waits until writes need permits, and returns their owners.
     pub async fn requested_permits(&self) -> BTreeSet<Slot> {
         self.shared.missing_permits.next_requests().await
+    }
+
+    /// Requests the permits that a deletion of these rows needs, without waiting. Returns the keys that lack theirs.
+    pub async fn request_permits_to_delete(&self, keys: &[Bytes]) -> Result<Vec<Bytes>> {
+        let state = self.state();
+        let Some(path) = state.ownership.path.clone() else { return Ok(Vec::new()) };
+
+        let engine = self.engine.clone();
+        let keys = keys.to_vec();
+        let search = move || -> storage::Result<Vec<(Bytes, Slot)>> {
+            let mut stored = Scratch::new(&*engine);
+            let mut lacking = Vec::new();
+            for key in keys {
+                let version = stored.newest(&key, Timestamp::MAX, state.trimmable().expired_at())?;
+                let owner = version.and_then(|version| path.slot_of(&version.value?));
+                lacking.extend(owner.filter(|&owner| !state.accepts_owner(owner)).map(|owner| (key, owner)));
+            }
+            Ok(lacking)
+        };
+
+        let (keys, owners): (_, Vec<Slot>) =
+            spawn_blocking(search).await.map_err(|_| self.ended())??.into_iter().unzip();
+        self.shared.missing_permits.request(&owners);
+        Ok(keys)
+    }
+
+    /// Whether a write to these keys has failed because this shard lacks a permit. Its repeat waits for the permit.
+    pub(crate) fn has_lacked_permit<'a>(&self, error: &Error, keys: impl Iterator<Item = &'a Bytes>) -> bool {
+        error.reason == Reason::KeyLocked && self.shared.missing_permits.has_refused(keys)
     }
 
     /// If this write was refused for lack of permits, requests them and waits for them.

@@ -42,9 +42,9 @@ impl MissingPermits {
     }
 
     /// Whether a write to one of these keys was refused, and has not been repeated.
-    pub(crate) fn has_refused(&self, keys: &[Bytes]) -> bool {
+    pub(super) fn has_refused<'a>(&self, mut keys: impl Iterator<Item = &'a Bytes>) -> bool {
         let refused = self.refused.lock();
-        keys.iter().any(|key| refused.owners.contains_key(&crc32fast::hash(key)))
+        keys.any(|key| refused.owners.contains_key(&crc32fast::hash(key)))
     }
 
     /// Removes and returns the owners for which writes to these keys were refused.

@@ -111,6 +111,19 @@ impl Shard {
             _ => {}
         }
         self.count_and_date(&mut command.write, deadline).await?;
+
+        // A new attempt would need the permits of all its shards at once, so only this step is repeated. The deadline
+        // ends the loop.
+        loop {
+            match self.propose_step(&command, deadline).await {
+                Err(error) if self.has_lacked_permit(&error, command.write.keys()) => {}
+                ended => return ended,
+            }
+        }
+    }
+
+    /// Waits until nothing is in the way of a step, and commits it.
+    async fn propose_step(&self, command: &Command, deadline: Instant) -> Result<Outcome> {
         self.await_permits(&command.write, deadline).await?;
 
         // A `Prepare` keeps its turn until its locks are applied, so that no later writer passes it.

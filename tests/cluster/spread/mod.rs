@@ -1,6 +1,7 @@
 //! Tables whose shards lie in several Raft groups: what their views cost, and what a lost group takes with it.
 
 mod costs;
+mod foreign_rows;
 mod growth;
 mod outages;
 mod recovery;
