@@ -32,7 +32,7 @@ fn shop(nodes: u64, shards: u32) -> House {
 
 fn set_sizes(house: &House, sizes: Sizes) {
     let sizes = Sizes { gather_after: GATHER_AFTER, split_for_work: false, split_observations: 2, ..sizes };
-    house.machines.keys().for_each(|id| _ = house.node(id.0).tuning().sizes.set(sizes));
+    house.machines.keys().for_each(|id| house.node(id.0).tuning().sizes.set(sizes));
 }
 
 fn until(what: &str, holds: impl Fn() -> bool) {
