@@ -1,6 +1,7 @@
 //! Checks the views, the notices and the family after the faults and the last write of a client.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use trivet::runtime::sleep;
 use trivet::storage::mvcc;
@@ -13,6 +14,9 @@ use super::stage::OwnerActor;
 use crate::cluster::RunningNode;
 use crate::counters::LOCAL_READS;
 use crate::view_admin::RETRY_PAUSE;
+
+/// A node that has found a view global asks its home again only after this time (`HOME_SKIPPED` in the router).
+const HOME_SKIPPED: Duration = Duration::from_millis(250);
 
 impl OwnerActor {
     /// Waits until the notices are gone and the family is together. The views must then be right, and local.
@@ -30,6 +34,8 @@ impl OwnerActor {
         for key in all_keys() {
             self.read_order(&key).await;
         }
+
+        sleep(HOME_SKIPPED).await;
         let before = self.counters.sum(LOCAL_READS);
         self.read_all_views().await;
         let local_reads = self.counters.sum(LOCAL_READS) - before;
