@@ -56,6 +56,12 @@ async fn the_order_job_and_its_parts_leave_exactly_the_orders_that_they_report()
     assert_eq!(job("--keys-beside-user --first 0 --ops 1").json()["listed_orders"], 20);
     let latest = trivet("order list bench-0 --limit 1 -o json").ok();
     assert!(latest.contains(&trivet::orders::key_for("bench-0", "bench-0")), "{latest}");
+
+    // A period without a length ends with each job.
+    let paced = job("--first 100 --ops 3 --rate 100 --report-every 0s").ok();
+    let lines: Vec<serde_json::Value> = paced.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect();
+    assert!(lines[..3].iter().all(|line| line["period"]["listed_orders"] == 20), "{paced}");
+    assert_eq!(lines[3]["ops"], 3, "{paced}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -1,23 +1,24 @@
 //! `trivet bench job`: the main job of a shop, through the gRPC order service.
 //!
-//! `buyer` makes and checks the calls for one order, and `service` sends them. This file runs the buyers and reports.
+//! `buyer` makes and checks the calls for one order, and `service` sends them. This file runs the buyers.
 
 mod buyer;
+mod codec;
+mod report;
 mod service;
 
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::{try_join, try_join_all};
 use futures::{StreamExt, TryStreamExt};
-use trivet_base::runtime::Clock;
+use trivet_base::runtime::{Clock, Instant, random_u64, sleep_until};
 use trivet_client::orders::schema::PRODUCT_STOCK;
 
 use self::buyer::{Buyer, HOT_PRODUCT};
+use self::report::{JobReport, JobTally};
 use self::service::OrderConnection;
-use super::percentiles::{Percentiles, histogram, micros};
 use super::processes::{cpu_between, usage};
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
@@ -56,6 +57,12 @@ pub struct Args {
     /// Number of callers
     #[arg(long, value_name = "N", default_value_t = 64, value_parser = clap::value_parser!(u16).range(1..))]
     concurrency: u16,
+    /// Start this many a second on average, at random times; latency counts from the due time
+    #[arg(long, value_name = "PER_SECOND", value_parser = clap::value_parser!(u32).range(1..))]
+    rate: Option<u32>,
+    /// Also print the figures of each period of this length
+    #[arg(long, value_name = "DURATION", value_parser = time::parse_duration)]
+    report_every: Option<Duration>,
     /// Number of users that the orders belong to
     #[arg(long, value_name = "N", default_value_t = 1_024, value_parser = clap::value_parser!(u64).range(1..))]
     users: u64,
@@ -95,24 +102,6 @@ enum JobOutcome {
     Listed(usize),
 }
 
-/// The figures of a run.
-#[derive(Default, serde::Serialize)]
-struct JobReport {
-    ops: u64,
-    /// Includes `catch_up_s`.
-    seconds: f64,
-    catch_up_s: f64,
-    latency: Percentiles,
-    /// Sum of the lengths of all lists.
-    listed_orders: usize,
-    /// Failed calls, by reason.
-    errors: BTreeMap<&'static str, u64>,
-    client_cpu_s: f64,
-    /// The content for `--ids`.
-    #[serde(skip)]
-    created_ids: Vec<u8>,
-}
-
 /// Runs `bench job`.
 pub async fn run(args: &Args, global: &Global) -> Ended {
     let unpaid = match (&args.ids, args.only) {
@@ -130,15 +119,8 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
         global.connect().await?.table(PRODUCT_STOCK).increment(HOT_PRODUCT, args.ops as i64).await?;
     }
 
-    let before = usage(std::process::id()).ok();
-    let mut report = measure(args, &connections, &unpaid).await?;
-    let after = usage(std::process::id()).ok();
-    report.client_cpu_s = cpu_between(before.as_slice(), after.as_slice()).as_secs_f64();
-    for (reason, count) in connections.into_iter().flat_map(OrderConnection::into_failures) {
-        *report.errors.entry(reason).or_default() += count;
-    }
-
-    print(&report, global)?;
+    let report = measure(args, &connections, &unpaid, global).await?;
+    report.print(global)?;
     if let (Some(file), Some(OrderCall::Create | OrderCall::Checkout)) = (&args.ids, args.only) {
         std::fs::write(file, &report.created_ids)
             .map_err(|error| Stop::error(format!("cannot write {}: {error}", file.display())))?;
@@ -146,14 +128,18 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
     Ok(Exit::Ok)
 }
 
-async fn measure(args: &Args, connections: &[OrderConnection], unpaid: &[&str]) -> Ended<JobReport> {
+async fn measure(args: &Args, connections: &[OrderConnection], unpaid: &[&str], global: &Global) -> Ended<JobReport> {
     let clock = &Clock::system();
     let first = args.first.unwrap_or_else(|| clock.wall_ms() * 1_000);
     let ops = if args.only == Some(OrderCall::Pay) { unpaid.len().min(args.ops as usize) } else { args.ops as usize };
 
-    let operate = |at: usize| async move {
+    let operate = |(at, due): (usize, Option<Instant>)| async move {
+        if let Some(due) = due.filter(|due| *due > clock.now()) {
+            sleep_until(due).await;
+        }
+
         let buyer = Buyer::new(&connections[at % connections.len()], first + at as u64, args);
-        let begun = clock.now();
+        let begun = due.unwrap_or_else(|| clock.now());
         let outcome = match args.only {
             None => JobOutcome::Listed(buyer.whole_job().await?.len()),
             Some(OrderCall::Create) => JobOutcome::Created(buyer.create().await?.order_id),
@@ -164,17 +150,34 @@ async fn measure(args: &Args, connections: &[OrderConnection], unpaid: &[&str]) 
         Ok::<_, Stop>((outcome, clock.now() - begun))
     };
 
-    let mut report = JobReport::default();
-    let mut latencies = histogram();
+    let usage_before = usage(std::process::id()).ok();
     let begun = clock.now();
-    let started = (0..ops).take_while(|_| args.time.is_none_or(|time| clock.now() - begun < time));
+    let is_in_time = |(_, due): &(usize, Option<Instant>)| {
+        args.time.is_none_or(|time| clock.now().max(due.unwrap_or(begun)) - begun < time)
+    };
+    let started = (0..ops).zip(due_times(begun, args.rate, random_u64)).take_while(is_in_time);
     let mut outcomes = futures::stream::iter(started).map(operate).buffer_unordered(usize::from(args.concurrency));
+
+    let mut created_ids: Vec<u8> = Vec::new();
+    let mut whole = JobTally::empty();
+    let mut period = JobTally::empty();
+    let mut period_begun = begun;
     while let Some((outcome, latency)) = outcomes.try_next().await? {
-        latencies.saturating_record(micros(latency));
+        let mut listed_orders = 0;
         match outcome {
-            JobOutcome::Created(id) if args.ids.is_some() => report.created_ids.extend(id.iter().chain(b"\n")),
-            JobOutcome::Listed(orders) => report.listed_orders += orders,
+            JobOutcome::Created(id) if args.ids.is_some() => created_ids.extend(id.iter().chain(b"\n")),
+            JobOutcome::Listed(orders) => listed_orders = orders,
             JobOutcome::Created(_) | JobOutcome::Paid => {}
+        }
+        whole.add(latency, listed_orders);
+
+        let Some(every) = args.report_every else { continue };
+        period.add(latency, listed_orders);
+        let length = clock.now() - period_begun;
+        if length >= every {
+            move_failures(connections, &mut [&mut whole, &mut period]);
+            std::mem::replace(&mut period, JobTally::empty()).into_figures(length).print_period(global)?;
+            period_begun += length;
         }
     }
 
@@ -183,14 +186,39 @@ async fn measure(args: &Args, connections: &[OrderConnection], unpaid: &[&str]) 
         wait_for_views(&connections[0]).await?;
     }
     let ended = clock.now();
+    let usage_after = usage(std::process::id()).ok();
 
+    move_failures(connections, &mut [&mut whole]);
     Ok(JobReport {
-        ops: latencies.len(),
-        seconds: (ended - begun).as_secs_f64(),
+        figures: whole.into_figures(ended - begun),
         catch_up_s: (ended - answered).as_secs_f64(),
-        latency: Percentiles::from_histogram(&latencies),
-        ..report
+        client_cpu_s: cpu_between(usage_before.as_slice(), usage_after.as_slice()).as_secs_f64(),
+        created_ids,
     })
+}
+
+/// When each job is due; `None` without a rate. The gaps are exponential, like those between independent buyers and
+/// those of `pgbench --rate`. Even gaps would hide the waits that bursts cause.
+fn due_times(
+    begun: Instant,
+    rate: Option<u32>,
+    mut random: impl FnMut() -> u64,
+) -> impl Iterator<Item = Option<Instant>> {
+    let mut due = begun;
+    std::iter::repeat_with(move || {
+        let rate = f64::from(rate?);
+        let share = random().max(1) as f64 / u64::MAX as f64;
+        due += Duration::from_secs_f64(share.ln().abs() / rate);
+        Some(due)
+    })
+}
+
+fn move_failures(connections: &[OrderConnection], tallies: &mut [&mut JobTally]) {
+    for (reason, count) in connections.iter().flat_map(OrderConnection::take_failures) {
+        for tally in tallies.iter_mut() {
+            tally.add_failures(reason, count);
+        }
+    }
 }
 
 /// Waits until the views have applied the run's writes, so that a lagging view cannot improve the rate.
@@ -203,17 +231,18 @@ async fn wait_for_views(connection: &OrderConnection) -> Ended<()> {
     Ok(())
 }
 
-fn print(report: &JobReport, global: &Global) -> Ended<()> {
-    if global.json() {
-        say!("{}", serde_json::json!(report));
-        return Ok(());
-    }
+#[cfg(test)]
+mod tests {
+    use super::*;
 
-    let rate = report.ops as f64 / report.seconds.max(f64::MIN_POSITIVE);
-    let [p50, p99] = [report.latency.p50_us, report.latency.p99_us].map(|us| us as f64 / 1e3);
-    say!("{} in {:.1} s: {rate:.0} a second, p50 {p50:.1} ms, p99 {p99:.1} ms", report.ops, report.seconds);
-    for (reason, count) in &report.errors {
-        say!("calls repeated after {reason}: {count}");
+    #[test]
+    fn jobs_are_due_at_the_rate_on_average() {
+        let begun = Clock::system().now();
+        let mut evenly = (1..=10_000).map(|step| u64::MAX / 10_000 * step);
+        let last = due_times(begun, Some(500), || evenly.next().expect("a number")).nth(9_999).flatten();
+
+        let seconds = (last.expect("a due time") - begun).as_secs_f64();
+        assert!((19.9..20.1).contains(&seconds), "{seconds}");
+        assert_eq!(due_times(begun, None, || 0).next(), Some(None));
     }
-    Ok(())
 }

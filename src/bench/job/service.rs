@@ -17,7 +17,6 @@ use tonic::codegen::http::uri::PathAndQuery;
 use tonic::metadata::{MetadataMap, MetadataValue};
 use tonic::transport::Endpoint;
 use tonic::{Extensions, Request, Status};
-use tonic_prost::ProstCodec;
 use trivet_base::keyspace::Layout;
 use trivet_base::runtime::{Clock, Instant};
 use trivet_base::types::{NodeId, Result, percent_encoded};
@@ -31,6 +30,7 @@ use trivet_wire::proto::orders::v1::{
 use trivet_wire::proto::v1::{Header, Role};
 use trivet_wire::{CLASS_HEADER, Channel, USER_HEADER, error_of_status};
 
+use super::codec::BytesCodec;
 use crate::retry::retry_during_outage;
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
@@ -148,7 +148,7 @@ impl LeaderRoutes {
 
         self.next_fetch.set(self.clock.now() + TOPOLOGY_EVERY);
         // An outdated topology costs only speed.
-        if let Ok(topology) = self.admin.topology().await {
+        if let Ok(topology) = Box::pin(self.admin.topology()).await {
             self.topology.replace(topology);
         }
     }
@@ -211,8 +211,8 @@ impl OrderConnection {
 
     /// Creates an order without touching the stock.
     pub async fn create(&self, order: CreateOrderRequest) -> Result<SubmittedOrder> {
-        let place = CallPlace::beside_user(ORDERS, &order.user_id);
-        self.call(CREATE, place, order, |answer: &SubmittedOrder| answer.header).await
+        let place = || CallPlace::beside_user(ORDERS, &order.user_id);
+        self.call(CREATE, place, &order, |answer: &SubmittedOrder| answer.header).await
     }
 
     /// Creates an order, and takes its items from the stock.
@@ -220,13 +220,13 @@ impl OrderConnection {
         let first = order.items.iter().map(|item| &item.product_id).min();
         let place = CallPlace { table: PRODUCT_STOCK, key: first.cloned().unwrap_or_default() };
         let request = CheckoutRequest { order: Some(order), ..Default::default() };
-        self.call(CHECKOUT, place, request, |answer: &SubmittedOrder| answer.header).await
+        self.call(CHECKOUT, || place, &request, |answer: &SubmittedOrder| answer.header).await
     }
 
     /// Changes the status of an order.
     pub async fn transition(&self, request: TransitionRequest) -> Result<()> {
-        let place = CallPlace { table: ORDERS, key: request.order_id.clone() };
-        self.call(TRANSITION, place, request, |answer: &HeaderOnly| answer.header).await.map(drop)
+        let place = || CallPlace { table: ORDERS, key: request.order_id.clone() };
+        self.call(TRANSITION, place, &request, |answer: &HeaderOnly| answer.header).await.map(drop)
     }
 
     /// Reads the latest orders of a user, linearizably.
@@ -237,8 +237,8 @@ impl OrderConnection {
             let page_size = (count - orders.len()) as u32;
             let request =
                 ListUserOrdersRequest { user_id: user.to_owned(), page_size, page_token, ..Default::default() };
-            let place = CallPlace::beside_user(ORDERS_BY_USER, user);
-            let page = self.call(LIST, place, request, |page: &SummaryPage| page.header).await?;
+            let place = || CallPlace::beside_user(ORDERS_BY_USER, user);
+            let page = self.call(LIST, place, &request, |page: &SummaryPage| page.header).await?;
 
             orders.extend(page.orders.into_iter().filter_map(|listed| listed.order));
             next = page.page_token.filter(|_| orders.len() < count);
@@ -249,53 +249,50 @@ impl OrderConnection {
     /// Reads the totals of a user linearizably, and discards them.
     pub async fn wait_for_stats(&self, user: &str) -> Result<()> {
         let request = UserStatsRequest { user_id: user.to_owned(), ..Default::default() };
-        let place = CallPlace::beside_user(USER_STATS, user);
-        self.call(STATS, place, request, |answer: &HeaderOnly| answer.header).await.map(drop)
+        let place = || CallPlace::beside_user(USER_STATS, user);
+        self.call(STATS, place, &request, |answer: &HeaderOnly| answer.header).await.map(drop)
     }
 
-    /// The number of failed calls, by reason.
-    pub fn into_failures(self) -> BTreeMap<&'static str, u64> {
-        self.failures.into_inner()
+    /// Removes and returns the number of failed calls, by reason.
+    pub fn take_failures(&self) -> BTreeMap<&'static str, u64> {
+        self.failures.take()
     }
 
-    async fn call<Q, A>(
+    async fn call<A: Message + Default>(
         &self,
         method: &'static str,
-        place: CallPlace,
-        message: Q,
+        place: impl FnOnce() -> CallPlace,
+        message: &impl Message,
         header: fn(&A) -> Option<Header>,
-    ) -> Result<A>
-    where
-        Q: Message + Clone + 'static,
-        A: Message + Default + 'static,
-    {
+    ) -> Result<A> {
+        let message = Bytes::from(message.encode_to_vec());
+        let route = self.routes.as_ref().map(|routes| (routes, place()));
+
         let count_failure = |status: Status| {
             let error = error_of_status(&status, !matches!(method, LIST | STATS));
             *self.failures.borrow_mut().entry(error.reason.as_str()).or_default() += 1;
             error
         };
         let attempt = || async {
-            let channel = self.routes.as_ref().and_then(|routes| routes.channel(&place)).unwrap_or(&self.channel);
-            let result: Result<A, Status> = self.attempt(channel, method, message.clone()).await;
-            if let Some(routes) = &self.routes {
-                routes.learn(&place, result.as_ref().ok().and_then(header)).await;
+            let channel = route.as_ref().and_then(|(routes, place)| routes.channel(place)).unwrap_or(&self.channel);
+            // Without the box, each caller above would copy this large future as a part of its own.
+            let answer = Box::pin(self.attempt(channel, method, message.clone())).await;
+            let result = answer.and_then(|bytes| A::decode(bytes).map_err(|error| Status::internal(error.to_string())));
+            if let Some((routes, place)) = &route {
+                routes.learn(place, result.as_ref().ok().and_then(header)).await;
             }
             result.map_err(count_failure)
         };
         retry_during_outage(attempt).await
     }
 
-    async fn attempt<Q, A>(&self, channel: &Channel, method: &'static str, message: Q) -> Result<A, Status>
-    where
-        Q: Message + 'static,
-        A: Message + Default + 'static,
-    {
+    async fn attempt(&self, channel: &Channel, method: &'static str, message: Bytes) -> Result<Bytes, Status> {
         let mut request = Request::from_parts(self.metadata.clone(), Extensions::default(), message);
         request.set_timeout(self.deadline);
 
         let mut grpc = Grpc::new(channel.clone());
         grpc.ready().await.map_err(Status::from_error)?;
-        let response = grpc.unary(request, PathAndQuery::from_static(method), ProstCodec::<Q, A>::default()).await?;
+        let response = grpc.unary(request, PathAndQuery::from_static(method), BytesCodec).await?;
         Ok(response.into_inner())
     }
 }
