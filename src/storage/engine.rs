@@ -144,6 +144,12 @@ pub trait Reader: Send + Sync + 'static {
         None
     }
 
+    /// The index by which scans skip dead keys. It describes the newest state, so a snapshot has none.
+    #[doc(hidden)]
+    fn live_keys(&self) -> Option<&mvcc::LiveKeys> {
+        None
+    }
+
     /// The directory for the files of a [`Spill`](super::Spill). `None` keeps all values in memory.
     fn spill_directory(&self) -> Option<PathBuf> {
         None

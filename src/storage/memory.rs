@@ -16,6 +16,7 @@ use bytes::{Buf, BufMut, Bytes};
 use parking_lot::RwLock;
 
 use super::filter::{TrimDecision, Trimmer};
+use super::mvcc::{IndexThresholds, LiveKeys};
 use super::{
     Batch, Cursor, Engine, Error, Family, Horizons, Lookup, Mutation, Ranges, Reader, Result, TableWriter, Tier,
 };
@@ -87,6 +88,8 @@ impl MemoryState {
 /// An in-memory engine. Its contents are lost when it is dropped.
 pub struct Memory {
     state: RwLock<MemoryState>,
+    /// Changes reach the index while `state` is locked, so no cursor is created between a change and its report.
+    live_keys: LiveKeys,
     horizons: Horizons,
     staging: tempfile::TempDir,
     free_bytes: AtomicU64,
@@ -100,6 +103,7 @@ impl Memory {
             .map_err(|error| Error::io("cannot create", Path::new("a temporary directory"), error))?;
         Ok(Arc::new(Memory {
             state: RwLock::default(),
+            live_keys: LiveKeys::new(IndexThresholds::EAGER),
             horizons: Horizons::new(),
             staging,
             free_bytes: AtomicU64::new(u64::MAX),
@@ -117,6 +121,7 @@ impl Memory {
         let mut state = self.state.write();
         state.unsynced.clear();
         state.current = state.synced.clone();
+        self.live_keys.clear();
     }
 
     /// Number of batches written since the last sync.
@@ -197,11 +202,17 @@ impl Reader for Memory {
     fn cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Box<dyn Cursor + 'a> {
         cursor(&self.state.read().current, family, start, end)
     }
+
+    fn live_keys(&self) -> Option<&LiveKeys> {
+        Some(&self.live_keys)
+    }
 }
 
 impl Engine for Memory {
     fn write(&self, batch: Batch) -> Result<()> {
-        self.state.write().write(batch);
+        let mut state = self.state.write();
+        self.live_keys.written(&batch);
+        state.write(batch);
         Ok(())
     }
 
@@ -237,6 +248,7 @@ impl Engine for Memory {
             }
             families.family_mut(Family::Data).extend(entries.iter().cloned());
         }
+        self.live_keys.clear();
         drop(state);
 
         self.installs.fetch_add(1, Ordering::Relaxed);

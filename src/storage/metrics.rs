@@ -1,6 +1,6 @@
 //! Metrics of storage: names and descriptions.
 
-use metrics::{Histogram, Unit, describe_counter, describe_gauge, describe_histogram};
+use metrics::{Counter, Histogram, Unit, describe_counter, describe_gauge, describe_histogram};
 
 /// Time to make the log durable.
 pub const SYNC_SECONDS: &str = "trivet_storage_sync_seconds";
@@ -32,6 +32,10 @@ pub const SNAPSHOTS: &str = "trivet_storage_snapshots";
 pub const BLOCK_CACHE_BYTES: &str = "trivet_storage_block_cache_bytes";
 /// Bytes of the row cache in use.
 pub const ROW_CACHE_BYTES: &str = "trivet_storage_row_cache_bytes";
+/// Stored versions that scans have visited.
+pub const SCAN_ENTRIES: &str = "trivet_storage_scan_entries_total";
+/// Rows that scans have found.
+pub const SCAN_ROWS: &str = "trivet_storage_scan_rows_total";
 /// Free disk space in bytes.
 pub const FREE_BYTES: &str = "trivet_storage_free_bytes";
 
@@ -57,6 +61,8 @@ pub fn describe() {
     describe_gauge!(SNAPSHOTS, Unit::Count, "Open storage snapshots: of readers, snapshot transfers and checksums");
     describe_gauge!(BLOCK_CACHE_BYTES, Unit::Bytes, "Block cache in use");
     describe_gauge!(ROW_CACHE_BYTES, Unit::Bytes, "Row cache in use");
+    describe_counter!(SCAN_ENTRIES, "Stored versions that scans and lookups have visited, including dead ones");
+    describe_counter!(SCAN_ROWS, "Live rows that scans and lookups have found, before any filter");
 
     describe_gauge!(FREE_BYTES, Unit::Bytes, "Free space on the storage device; NaN until the store is open");
     metrics::gauge!(FREE_BYTES).set(f64::NAN);
@@ -80,5 +86,17 @@ impl LogMetrics {
             batch_bytes: metrics::histogram!(BATCH_BYTES),
             queue_bytes: metrics::gauge!(QUEUE_BYTES),
         }
+    }
+}
+
+/// The metric handles of scans, looked up once.
+pub(super) struct ScanMetrics {
+    pub(super) entries: Counter,
+    pub(super) rows: Counter,
+}
+
+impl ScanMetrics {
+    pub(super) fn new() -> ScanMetrics {
+        ScanMetrics { entries: metrics::counter!(SCAN_ENTRIES), rows: metrics::counter!(SCAN_ROWS) }
     }
 }

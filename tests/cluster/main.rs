@@ -32,6 +32,7 @@ mod clocks;
 mod command_line;
 mod console;
 mod copies;
+mod dead_rows;
 mod deployment;
 mod documents;
 mod drills;

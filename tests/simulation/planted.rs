@@ -83,6 +83,8 @@ found! {
     a_merge_of_an_unsealed_shard_is_found: UnsealedMerge;
     a_scan_that_skips_keys_after_a_split_is_found: ScanSkipsAtSplit;
     an_empty_page_that_ends_its_scan_is_found: EmptyPageEndsScan;
+    a_scan_that_skips_a_revived_key_is_found: RevivedKeySkipped;
+    a_scan_that_skips_a_row_before_its_deletion_is_found: LaterDeletionSkipped;
     changes_from_a_lagging_replica_are_found: ChangesOfALaggard;
     a_tail_of_changes_with_a_gap_is_found: TailAcrossAGap;
     a_view_row_left_in_its_old_partition_is_found: SkippedViewEvent;

@@ -222,6 +222,8 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
         Bug::ForgottenAttempt => Plan { hasty: true, ..plan }.resets_per_100k(2_000),
         // A scan must be forwarded to an empty shard.
         Bug::EmptyPageEndsScan => Plan { tags: 1, shards: 3, ..plan },
+        // A ranked row must move among dead keys, and scans must read the versions before and after that.
+        Bug::RevivedKeySkipped | Bug::LaterDeletionSkipped => plan.cuts(CutPlan::of(ShopView::BestSellers)),
         // A call must be under way while its shard is split.
         Bug::WrongEpochAccepted | Bug::ScanSkipsAtSplit => plan.latency_ms(1, 15).faults(&[Split, Split, Merge]),
         // A write must be acknowledged while a follower waits for a proof of its age.

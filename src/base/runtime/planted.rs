@@ -199,6 +199,10 @@ pub enum Bug {
     MarkBeforeDelivery,
     /// A delivery mark also counts for a range of the view that was reset.
     MarkSurvivesReset,
+    /// The index of live keys ignores a new value of a dead key, so scans skip its row.
+    RevivedKeySkipped,
+    /// A scan skips the keys that are dead by now, although it reads at an earlier version.
+    LaterDeletionSkipped,
 }
 
 impl Bug {
@@ -298,6 +302,8 @@ impl Bug {
         Bug::ViewBeforeNotices,
         Bug::MarkBeforeDelivery,
         Bug::MarkSurvivesReset,
+        Bug::RevivedKeySkipped,
+        Bug::LaterDeletionSkipped,
     ];
 
     /// All planted faults.
@@ -398,6 +404,8 @@ impl Bug {
             Bug::ViewBeforeNotices => "view-before-notices",
             Bug::MarkBeforeDelivery => "mark-before-delivery",
             Bug::MarkSurvivesReset => "mark-survives-reset",
+            Bug::RevivedKeySkipped => "revived-key-skipped",
+            Bug::LaterDeletionSkipped => "later-deletion-skipped",
         }
     }
 }

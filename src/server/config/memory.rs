@@ -35,7 +35,7 @@ const KEY_MB_MIN: u64 = 8;
 const SHARE_MB_MIN: u64 = 2;
 
 /// The caches without a configuration key. Each gets one of this many parts of the budget, up to its ceiling.
-pub static SHARES: [(&Share, u64); 8] = [
+pub static SHARES: [(&Share, u64); 9] = [
     (&budget::CHANGES, 12),
     (&budget::GROUPS, 24),
     (&budget::COMPARISONS, 24),
@@ -44,6 +44,7 @@ pub static SHARES: [(&Share, u64); 8] = [
     (&budget::EXPIRIES, 96),
     (&budget::REPLACED, 96),
     (&budget::SEARCHES, 96),
+    (&budget::LIVE_KEYS, 96),
 ];
 
 /// The memory of the machine, or the limit of the cgroup if that is lower, in bytes.
@@ -78,7 +79,7 @@ fn keys_mb(config: &Config) -> u64 {
 }
 
 /// The sizes of [`SHARES`] if none has to shrink, in MiB.
-fn full_shares_mb(budget_mb: u64) -> [u64; 8] {
+fn full_shares_mb(budget_mb: u64) -> [u64; 9] {
     SHARES.map(|(share, part)| (budget_mb / part).min(share.ceiling() as u64 >> 20))
 }
 
@@ -106,7 +107,7 @@ pub fn derive(config: &mut Config, available_bytes: Option<u64>, is_set: impl Fn
 }
 
 /// The sizes of [`SHARES`] in MiB. They divide the memory that the caches with configuration keys leave.
-pub fn shares_mb(config: &Config, budget_mb: u64) -> [u64; 8] {
+pub fn shares_mb(config: &Config, budget_mb: u64) -> [u64; 9] {
     let full = full_shares_mb(budget_mb);
     let desired: u64 = full.iter().sum();
     let granted = caches_mb(budget_mb).saturating_sub(keys_mb(config)).min(desired);
@@ -163,7 +164,7 @@ mod tests {
         assert_eq!(sizes(&derived(0, None, 8_192)), [6_144, 1_024, 512, 128]);
         assert_eq!(sizes(&derived(0, None, 65_536)), [49_152, 1_024, 1_024, 128]);
         assert_eq!(sizes(&derived(49_152, None, 65_536)), [49_152, 8_192, 4_096, 128]);
-        assert_eq!(sizes(&derived(512, None, 65_536)), [512, 71, 35, 71]);
+        assert_eq!(sizes(&derived(512, None, 65_536)), [512, 70, 34, 70]);
         assert_eq!([512, 1_152, 1_536, 49_152].map(calls_percent), [50, 75, 100, 100]);
     }
 
@@ -183,8 +184,8 @@ mod tests {
         assert_eq!(sizes(&derived(0, Some(0), 2_048)), [1_536, 0, 128, 128]);
 
         let config = derived(0, Some(650), 2_048);
-        assert_eq!(sizes(&config), [1_536, 650, 64, 64]);
-        assert_eq!(shares_mb(&config, 1_536), [64, 32, 32, 16, 16, 8, 6, 8]);
+        assert_eq!(sizes(&config), [1_536, 650, 62, 62]);
+        assert_eq!(shares_mb(&config, 1_536), [62, 31, 31, 15, 15, 7, 5, 7, 7]);
     }
 
     #[test]

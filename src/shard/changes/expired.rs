@@ -156,7 +156,7 @@ impl Shard {
         let kept_after_ms = state.keeps_expired_after.map_or(now_ms, Timestamp::millis);
         let mut expired = Vec::new();
         loop {
-            let (stored, _) = self.scan_at(rest.clone(), self.state().last_timestamp, kept_after_ms).await?;
+            let (stored, _) = self.scan_at(&rest, self.state().last_timestamp, kept_after_ms).await?;
             let expiring = stored.rows.into_iter().filter_map(|(key, version)| Some((key, version.expires_ms?)));
             expired.extend(expiring.filter(|(_, expires_ms)| *expires_ms <= now_ms));
             if expired.len() > DELETED_ROWS_MAX {

@@ -173,7 +173,7 @@ impl Shard {
 
             let (at, now_ms) = self.position(level, KeySpan::Range(&page.start, &page.end), &state, deadline).await?;
             let now_ms = state.keeps_expired_after.filter(|_| is_stored).map_or(now_ms, Timestamp::millis);
-            let (found, ran_out_ms) = self.scan_at(page.clone(), at, now_ms).await?;
+            let (found, ran_out_ms) = self.scan_at(&page, at, now_ms).await?;
 
             // Read again in the same cases as `read_within`.
             if self.ensure_expiry_logged(level, &state, ran_out_ms, deadline).await?
@@ -187,27 +187,36 @@ impl Shard {
         }
     }
 
-    /// Reads a page at a position. Also returns the latest expiry among the expired values that were left out.
+    /// Reads a page at a position. Also returns the latest expiry among the expired values that were left out. That may
+    /// omit the values whose expiry is in the log, unless the shard keeps them.
     pub(super) async fn scan_at(
         &self,
-        page: PageRequest,
+        page: &PageRequest,
         at: Timestamp,
         now_ms: u64,
     ) -> Result<(ShardPage, Option<u64>)> {
-        let PageRequest { start, end, reverse, rows_max, bytes_max, count_only, .. } = page;
+        let PageRequest { reverse, rows_max, bytes_max, count_only, .. } = *page;
         let limits = mvcc::ScanLimits { rows_max, bytes_max, count_only };
+        let position = mvcc::ScanPosition { scope: self.scan_scope(), at, now_ms };
+        let scan = mvcc::IndexedScan { position, reverse, limits };
 
-        let scanned = match mvcc::scan_cached(&*self.engine, &start, &end, at, now_ms, reverse, limits) {
+        let scanned = match scan.read_cached(&*self.engine, &page.start, &page.end) {
             Some(scanned) => scanned,
             None => {
                 let engine = self.engine.clone();
-                let scan = spawn_blocking(move || mvcc::scan(&*engine, &start, &end, at, now_ms, reverse, limits));
-                waiting(Wait::Disk, scan).await.map_err(|_| {
+                let page = page.clone();
+                let read = spawn_blocking(move || scan.read(&*engine, &page.start, &page.end));
+                waiting(Wait::Disk, read).await.map_err(|_| {
                     Error::internal("a scan did not finish: the node is stopping or has failed; see its log")
                 })??
             }
         };
         Ok((ShardPage { rows: scanned.rows, count: scanned.count, next: scanned.next }, scanned.ran_out_ms))
+    }
+
+    fn scan_scope(&self) -> mvcc::ScanScope {
+        let state = self.shared.state.load();
+        mvcc::ScanScope { shard: self.id(), epoch: state.epoch, keeps_expired_after: state.keeps_expired_after }
     }
 
     /// The versions of one encoded key, newest first, as far back as the history window reaches. Stops after `rows_max`

@@ -51,7 +51,7 @@ impl Shard {
 
         let now_ms = self.clock.wall_ms().max(state.last_timestamp.millis());
         let at = state.resolved_within(&page.start, &page.end).max(state.horizon);
-        let (page, _) = self.scan_at(page, at, now_ms).await?;
+        let (page, _) = self.scan_at(&page, at, now_ms).await?;
         self.served_sealed(page, at, &state)
     }
 

@@ -59,7 +59,7 @@ impl Shard {
     /// Reads one page at a version, whatever level the request names.
     pub async fn scan_settled(&self, page: PageRequest, at: Timestamp, deadline: Instant) -> Result<Served<ShardPage>> {
         self.await_resolved(KeySpan::Range(&page.start, &page.end), at, deadline).await?;
-        let (found, _) = self.scan_at(page.clone(), at, at.millis()).await?;
+        let (found, _) = self.scan_at(&page, at, at.millis()).await?;
         self.check_history(&page.start, &page.end, at)?;
         Ok(self.served(found, at, None, self.epoch()))
     }

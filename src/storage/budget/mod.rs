@@ -26,6 +26,8 @@ pub static OUTCOMES: Share = Share::new("outcomes", 256 << 20);
 pub static GROUPS: Share = Share::new("groups", 256 << 20);
 /// The next expiries in the sources of views.
 pub static EXPIRIES: Share = Share::new("expiries", 128 << 20);
+/// The live keys of the ranges in which scans have met many dead ones.
+pub static LIVE_KEYS: Share = Share::new("live_keys", 64 << 20);
 /// The rows that comparisons of views have computed.
 pub static COMPARISONS: Share = Share::new("comparisons", 320 << 20);
 

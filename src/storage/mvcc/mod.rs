@@ -15,15 +15,25 @@
 //! Cost: `newest` is one prefix-bounded seek. `scan` steps over a few versions of a key and then seeks, so a key with a
 //! long history costs no more than one with a short history. A page visits at most [`SCAN_STEPS_MAX`] entries. So a
 //! page over many deleted keys ends early, and returns a position at which to continue.
+//!
+//! The scans of clients ([`IndexedScan`]) also skip dead keys by an index in memory (`live_keys`, `stretch`,
+//! `skipping`). The state machine uses the plain [`scan`], so replicas cannot diverge through that index.
 
+mod live_keys;
 mod scans;
+mod skipping;
+mod stretch;
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use trivet_base::keyspace::version;
 use trivet_base::types::{RequestId, Timestamp};
 
-pub use self::scans::{ScanLimits, ScanResult, scan, scan_ascending, scan_cached};
-use super::{Error, Family, Lookup, Reader, Result, Tier};
+pub(crate) use self::live_keys::IndexThresholds;
+pub use self::live_keys::LiveKeys;
+pub use self::scans::{IndexedScan, ScanLimits, ScanResult, scan, scan_ascending};
+use self::stretch::Lifetime;
+pub use self::stretch::{ScanPosition, ScanScope};
+use super::{Cursor, Error, Family, Lookup, Reader, Result, Tier};
 
 /// Versions of one key to step over before seeking past the rest. A step costs about a tenth of a seek.
 pub(crate) const STEPS_BEFORE_SEEK: u32 = 8;
@@ -144,6 +154,17 @@ pub(super) fn lives_at(stored: &[u8], horizon: Timestamp) -> Option<bool> {
     }
 }
 
+/// How long a stored value has a row. A malformed one counts as live, so that a scan decodes it and reports the error.
+fn lifetime(stored: &[u8]) -> Lifetime {
+    match stored {
+        [DELETION] => Lifetime::Deleted,
+        [EXPIRING | EXPIRING_ORIGIN, rest @ ..] => {
+            rest.first_chunk().map_or(Lifetime::Unlimited, |expires| Lifetime::UntilMs(u64::from_be_bytes(*expires)))
+        }
+        _ => Lifetime::Unlimited,
+    }
+}
+
 /// Splits a data key. A key without a timestamp is corrupt, because a table's range holds only versions.
 pub(crate) fn split(key: &[u8]) -> Result<(&[u8], Timestamp)> {
     version::split(key).ok_or_else(|| Error::corruption("a key in family Data has no timestamp"))
@@ -204,6 +225,23 @@ pub(crate) fn after_versions(encoded: &[u8]) -> Bytes {
     key.put_u64(u64::MAX);
     key.put_u8(0);
     key.freeze()
+}
+
+/// Moves a cursor from a version of `encoded` to the next key. Returns the number of older versions that it visits.
+fn pass_versions(cursor: &mut dyn Cursor, encoded: &[u8]) -> Result<u64> {
+    let mut passed = 0;
+    cursor.next();
+    while let Some((key, _)) = cursor.entry()
+        && split(key)?.0 == encoded
+    {
+        passed += 1;
+        if passed < STEPS_BEFORE_SEEK {
+            cursor.next();
+        } else {
+            cursor.seek(&after_versions(encoded));
+        }
+    }
+    Ok(passed.into())
 }
 
 /// Versions of a key older than `before` (`Timestamp::MAX` for all), newest first, deletions included. The list ends

@@ -4,15 +4,20 @@ use bytes::{BufMut, Bytes, BytesMut};
 use trivet_base::keyspace::version;
 use trivet_base::types::Timestamp;
 
-use super::{SCAN_STEPS_MAX, STEPS_BEFORE_SEEK, Version, after_versions, lives_at, split};
+use super::live_keys::IndexAdvice;
+use super::skipping::Skipper;
+use super::stretch::{Lifetime, ScanPosition};
+use super::{SCAN_STEPS_MAX, STEPS_BEFORE_SEEK, Version, lifetime, lives_at, pass_versions, split};
 use crate::{Cursor, Error, Family, Reader, Result};
 
 /// Maximum number of rows, entries and bytes of a page that is read on the caller's thread.
 const CACHED_ROWS_MAX: usize = 128;
 const CACHED_STEPS_MAX: u64 = 512;
 const CACHED_BYTES_MAX: usize = 128 << 10;
-/// The rows of a page from the caches share one allocation of this size, as far as they fit.
-const CACHED_BUFFER_BYTES: usize = 16 << 10;
+/// The rows of a short page share allocations of up to this size.
+const BUFFER_BYTES_MAX: usize = 16 << 10;
+/// A shared allocation has this many spare bytes for each row, because later rows may be longer than the first.
+const ROW_SPARE_BYTES: usize = 48;
 
 /// Limits of one page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,33 +58,9 @@ pub fn scan(
 ) -> Result<ScanResult> {
     // No encoded key is a prefix of another. So `[start, end)` contains all versions of the encoded keys in it, and
     // nothing else.
-    PageBuilder::new(now_ms, limits).fill(&mut *reader.cursor(Family::Data, start, end), at, reverse)
-}
-
-/// Like [`scan`], without blocking. Returns `None` if the page is long, or needs the disk: then call [`scan`].
-pub fn scan_cached(
-    reader: &dyn Reader,
-    start: &[u8],
-    end: &[u8],
-    at: Timestamp,
-    now_ms: u64,
-    reverse: bool,
-    limits: ScanLimits,
-) -> Option<ScanResult> {
-    if limits.rows_max > CACHED_ROWS_MAX {
-        return None;
-    }
-    let mut cursor = reader.cached_cursor(Family::Data, start, end)?;
-
-    let limits = ScanLimits { bytes_max: limits.bytes_max.min(CACHED_BYTES_MAX), ..limits };
-    let buffer = BytesMut::with_capacity(CACHED_BUFFER_BYTES);
-    let mut page = PageBuilder { steps_max: CACHED_STEPS_MAX, buffer, ..PageBuilder::new(now_ms, limits) };
-    page.result.rows.reserve(limits.rows_max);
-
-    // `scan` meets any real error again, and reports it.
-    let result = page.fill(&mut *cursor, at, reverse).ok()?;
-    let is_complete = result.next.is_none() || result.count >= limits.rows_max.max(1) as u64;
-    is_complete.then_some(result)
+    let mut page = PageBuilder::new(at, now_ms, limits);
+    page.fill(&mut *reader.cursor(Family::Data, start, end), reverse)?;
+    Ok(page.result)
 }
 
 /// Like [`scan`], in ascending order.
@@ -95,189 +76,275 @@ pub fn scan_ascending(
     scan(reader, start, end, at, now_ms, reverse, limits)
 }
 
-struct PageBuilder {
+/// A [`scan`] that skips dead keys by the reader's index of live keys, and counts in the metrics.
+///
+/// [`ScanResult::ran_out_ms`] may lack the expiries up to the position's timestamp, unless the shard keeps their values.
+#[derive(Clone, Copy, Debug)]
+pub struct IndexedScan {
+    /// The state to read.
+    pub position: ScanPosition,
+    /// Read in descending order.
+    pub reverse: bool,
+    /// Where the page ends.
+    pub limits: ScanLimits,
+}
+
+impl IndexedScan {
+    /// Reads one page of `[start, end)`. Reads the disk: call it where blocking is allowed.
+    pub fn read(&self, reader: &dyn Reader, start: &[u8], end: &[u8]) -> Result<ScanResult> {
+        let mut page = self.page(reader, start, end);
+        let filled = page.fill(&mut *reader.cursor(Family::Data, start, end), self.reverse);
+        count_entries(reader, page.steps);
+
+        filled?;
+        page.finish(reader, |start, end| Some(reader.cursor(Family::Data, start, end)))
+    }
+
+    /// Like [`IndexedScan::read`], without blocking. Returns `None` if the page is long, or needs the disk.
+    pub fn read_cached(&self, reader: &dyn Reader, start: &[u8], end: &[u8]) -> Option<ScanResult> {
+        if self.limits.rows_max > CACHED_ROWS_MAX {
+            return None;
+        }
+
+        let mut page = self.page(reader, start, end);
+        page.steps_max = CACHED_STEPS_MAX;
+        page.limits.bytes_max = self.limits.bytes_max.min(CACHED_BYTES_MAX);
+        let filled = page.fill(&mut *reader.cached_cursor(Family::Data, start, end)?, self.reverse);
+        count_entries(reader, page.steps);
+
+        // `read` meets any real error again, and reports it.
+        filled.ok()?;
+        if page.result.next.is_some() && !page.has_all_rows() {
+            return None;
+        }
+        page.finish(reader, |start, end| reader.cached_cursor(Family::Data, start, end)).ok()
+    }
+
+    fn page<'a>(&self, reader: &'a dyn Reader, start: &'a [u8], end: &'a [u8]) -> PageBuilder<'a> {
+        let mut page = PageBuilder::new(self.position.at, self.position.now_ms, self.limits);
+        page.skipper = reader.live_keys().map(|index| Skipper::new(index, self.position, (start, end), self.reverse));
+        page.buffer = (self.limits.rows_max <= CACHED_ROWS_MAX).then(BytesMut::new);
+        page
+    }
+}
+
+fn count_entries(reader: &dyn Reader, entries: u64) {
+    if let Some(index) = reader.live_keys() {
+        index.metrics.entries.increment(entries);
+    }
+}
+
+struct PageBuilder<'a> {
     result: ScanResult,
     bytes: usize,
+    /// The number of visited entries.
     steps: u64,
     steps_max: u64,
-    buffer: BytesMut,
+    /// The rest of the allocation that the rows share. `None` if each row owns its memory, so that it can be kept alone.
+    buffer: Option<BytesMut>,
+    skipper: Option<Skipper<'a>>,
+    at: Timestamp,
     now_ms: u64,
     limits: ScanLimits,
 }
 
-impl PageBuilder {
-    fn new(now_ms: u64, limits: ScanLimits) -> PageBuilder {
-        let result = ScanResult::default();
-        PageBuilder { result, bytes: 0, steps: 0, steps_max: SCAN_STEPS_MAX, buffer: BytesMut::new(), now_ms, limits }
+impl PageBuilder<'_> {
+    fn new(at: Timestamp, now_ms: u64, limits: ScanLimits) -> Self {
+        PageBuilder {
+            result: ScanResult::default(),
+            bytes: 0,
+            steps: 0,
+            steps_max: SCAN_STEPS_MAX,
+            buffer: None,
+            skipper: None,
+            at,
+            now_ms,
+            limits: ScanLimits { rows_max: limits.rows_max.max(1), ..limits },
+        }
     }
 
-    fn fill(mut self, cursor: &mut dyn Cursor, at: Timestamp, reverse: bool) -> Result<ScanResult> {
+    fn fill(&mut self, cursor: &mut dyn Cursor, reverse: bool) -> Result<()> {
+        let mut current_key: Vec<u8> = Vec::new();
+        let mut value: Vec<u8> = Vec::new();
         if reverse {
-            fill_descending(cursor, at, &mut self)?
+            cursor.seek_last()
         } else {
-            fill_ascending(cursor, at, &mut self)?
+            cursor.seek_first()
         }
-        cursor.status()?;
+
+        // Each turn begins at the first entry of a key, in the order of the scan.
+        while let Some((key, stored)) = cursor.entry() {
+            let (encoded, timestamp) = split(key)?;
+
+            // A page ends only between two keys, and only after its first key. So every page makes progress.
+            if self.is_full() {
+                if !reverse {
+                    encoded.clone_into(&mut current_key);
+                }
+                self.result.next = Some(current_key.into());
+                break;
+            }
+
+            if let Some(skipper) = &mut self.skipper
+                && let advice @ (IndexAdvice::Seek | IndexAdvice::End) = skipper.advise(encoded)
+            {
+                self.steps += 1;
+                if advice == IndexAdvice::End {
+                    break;
+                }
+                skipper.seek(cursor);
+                continue;
+            }
+
+            encoded.clone_into(&mut current_key);
+            let steps_before = self.steps;
+            let state = if reverse {
+                self.read_from_oldest(cursor, &current_key, &mut value)?
+            } else if timestamp > self.at {
+                self.read_older(cursor, &current_key)?
+            } else {
+                let state = self.add_visible(encoded, timestamp, stored)?;
+                self.steps += 1 + pass_versions(cursor, &current_key)?;
+                state
+            };
+
+            if state == KeyState::Dead
+                && let Some(skipper) = &mut self.skipper
+            {
+                skipper.note_dead(&current_key, self.steps - steps_before);
+            }
+        }
 
         let count = self.result.count;
-        let rows_max = self.limits.rows_max.max(1) as u64;
+        let rows_max = self.limits.rows_max as u64;
         assert!(count <= rows_max, "a page of a scan has {count} rows, but its limit is {rows_max}");
-        Ok(self.result)
+        cursor.status()
     }
 
-    fn copy(&mut self, bytes: &[u8]) -> Bytes {
-        if self.buffer.capacity() <= bytes.len() {
-            return Bytes::copy_from_slice(bytes);
+    /// Reads a key whose newest version is too new, and moves on to the next key.
+    fn read_older(&mut self, cursor: &mut dyn Cursor, encoded: &[u8]) -> Result<KeyState> {
+        self.steps += 1;
+        cursor.seek(&version::key(encoded, self.at));
+
+        match cursor.entry() {
+            Some((key, stored)) if split(key)?.0 == encoded => {
+                let state = self.add_visible(encoded, split(key)?.1, stored)?;
+                self.steps += 1 + pass_versions(cursor, encoded)?;
+                Ok(state)
+            }
+            _ => Ok(KeyState::Unwritten),
         }
-        self.buffer.put_slice(bytes);
-        self.buffer.split().freeze()
+    }
+
+    /// Reads a key from its oldest version on, and moves on to the previous key. `value` is scratch space.
+    fn read_from_oldest(&mut self, cursor: &mut dyn Cursor, encoded: &[u8], value: &mut Vec<u8>) -> Result<KeyState> {
+        let mut found: Option<Timestamp> = None;
+        let mut passed = 0;
+
+        while let Some((key, stored)) = cursor.entry() {
+            let (reached, timestamp) = split(key)?;
+            if reached != encoded {
+                break;
+            }
+            self.steps += 1;
+            passed += 1;
+
+            if timestamp <= self.at {
+                found = Some(timestamp);
+                stored.clone_into(value);
+            }
+            if passed <= STEPS_BEFORE_SEEK {
+                cursor.previous();
+                continue;
+            }
+
+            // The key has a long history. Seek to its visible version, unless the cursor has passed that.
+            if timestamp < self.at {
+                cursor.seek(&version::key(encoded, self.at));
+                // Another seek would clear the cursor's error.
+                let Some((key, stored)) = cursor.entry() else { break };
+                self.steps += 1;
+                found = Some(split(key)?.1);
+                stored.clone_into(value);
+            }
+            cursor.seek_back(encoded);
+        }
+
+        found.map_or(Ok(KeyState::Unwritten), |timestamp| self.add_visible(encoded, timestamp, value))
+    }
+
+    /// Adds the visible version of a key to the page, unless it is a deletion or has expired.
+    fn add_visible(&mut self, encoded: &[u8], timestamp: Timestamp, stored: &[u8]) -> Result<KeyState> {
+        match lifetime(stored) {
+            Lifetime::Deleted => return Ok(KeyState::Dead),
+            Lifetime::UntilMs(expires_ms) if expires_ms <= self.now_ms => {
+                self.result.ran_out_ms = self.result.ran_out_ms.max(Some(expires_ms));
+                return Ok(KeyState::Dead);
+            }
+            Lifetime::UntilMs(_) | Lifetime::Unlimited => {}
+        }
+
+        if !self.limits.count_only {
+            let (key, copied) = self.copy_row(encoded, stored);
+            self.result.rows.push((key, Version::decode(timestamp, copied)?));
+            self.bytes += encoded.len() + stored.len();
+        } else if lives_at(stored, timestamp).is_none() {
+            return Err(Error::corruption(format!("the version {timestamp} of a key is malformed")));
+        }
+        self.result.count += 1;
+        Ok(KeyState::Live)
+    }
+
+    fn copy_row(&mut self, encoded: &[u8], stored: &[u8]) -> (Bytes, Bytes) {
+        let length = encoded.len() + stored.len();
+        let Some(buffer) = self.buffer.as_mut().filter(|_| length <= BUFFER_BYTES_MAX / 4) else {
+            return (Bytes::copy_from_slice(encoded), Bytes::copy_from_slice(stored));
+        };
+
+        if buffer.capacity() < length {
+            let rows_left = self.limits.rows_max - self.result.rows.len();
+            *buffer = BytesMut::with_capacity((rows_left * (length + ROW_SPARE_BYTES)).min(BUFFER_BYTES_MAX));
+            self.result.rows.reserve(rows_left);
+        }
+
+        buffer.put_slice(encoded);
+        let key = buffer.split().freeze();
+        buffer.put_slice(stored);
+        (key, buffer.split().freeze())
+    }
+
+    fn has_all_rows(&self) -> bool {
+        self.result.count >= self.limits.rows_max as u64
     }
 
     fn is_full(&self) -> bool {
-        self.result.count >= self.limits.rows_max.max(1) as u64
+        self.has_all_rows()
             || (!self.result.rows.is_empty() && self.bytes >= self.limits.bytes_max)
             || self.steps >= self.steps_max
     }
 
-    /// Adds the visible version of a key to the page, unless it is a deletion or has expired.
-    fn add_visible(&mut self, encoded: &[u8], timestamp: Timestamp, stored: &[u8]) -> Result<()> {
-        if self.limits.count_only {
-            let now = Timestamp::from_millis(self.now_ms);
-            let alive = lives_at(stored, now)
-                .ok_or_else(|| Error::corruption(format!("the version {timestamp} of a key is malformed")))?;
-            self.result.count += u64::from(alive);
-            if alive {
-                return Ok(());
-            }
+    /// Completes an indexed page, and lets the index learn from it. `open` creates a cursor for a range.
+    fn finish<'c>(
+        mut self,
+        reader: &dyn Reader,
+        open: impl Fn(&[u8], &[u8]) -> Option<Box<dyn Cursor + 'c>>,
+    ) -> Result<ScanResult> {
+        if let Some((skipper, index)) = self.skipper.as_ref().zip(reader.live_keys()) {
+            self.result.ran_out_ms = self.result.ran_out_ms.max(skipper.ran_out_ms());
+            // Writes may have added entries since the page was read.
+            skipper.learn((self.result.count, self.result.next.as_deref()), 2 * self.steps_max, open)?;
+            index.metrics.rows.increment(self.result.count);
         }
-
-        let version = Version::decode(timestamp, self.copy(stored))?;
-        if version.lives_at(self.now_ms) {
-            self.bytes += encoded.len() + stored.len();
-            let key = self.copy(encoded);
-            self.result.rows.push((key, version));
-            self.result.count += 1;
-        } else {
-            self.result.ran_out_ms = self.result.ran_out_ms.max(version.expires_ms);
-        }
-        Ok(())
+        Ok(self.result)
     }
 }
 
-fn fill_ascending(cursor: &mut dyn Cursor, at: Timestamp, page: &mut PageBuilder) -> Result<()> {
-    // The last key whose visible version was found. Its older versions are skipped.
-    let mut decided: Vec<u8> = Vec::new();
-    let mut any_decided = false;
-    let mut passed = 0;
-
-    cursor.seek_first();
-    while let Some((key, stored)) = cursor.entry() {
-        page.steps += 1;
-        let (encoded, timestamp) = split(key)?;
-        if any_decided && decided == encoded {
-            passed += 1;
-            if passed < STEPS_BEFORE_SEEK {
-                cursor.next();
-            } else {
-                let past = after_versions(encoded);
-                cursor.seek(&past);
-            }
-            continue;
-        }
-
-        // A page ends only between two keys, and only after its first key. So every page makes progress.
-        if page.is_full() {
-            page.result.next = Some(Bytes::copy_from_slice(encoded));
-            return Ok(());
-        }
-
-        if timestamp > at {
-            // This version is too new. Seek to the newest one at or before `at`.
-            let from = version::key(encoded, at);
-            cursor.seek(&from);
-            match cursor.entry() {
-                Some((key, stored)) if split(key)?.0 == &from[..from.len() - 8] => {
-                    let (encoded, timestamp) = split(key)?;
-                    page.add_visible(encoded, timestamp, stored)?;
-                }
-                _ => {
-                    page.steps += 1;
-                    continue;
-                }
-            }
-            decided.clear();
-            decided.extend_from_slice(&from[..from.len() - 8]);
-        } else {
-            page.add_visible(encoded, timestamp, stored)?;
-            decided.clear();
-            decided.extend_from_slice(encoded);
-        }
-
-        any_decided = true;
-        passed = 0;
-        cursor.next();
-    }
-    Ok(())
-}
-
-fn fill_descending(cursor: &mut dyn Cursor, at: Timestamp, page: &mut PageBuilder) -> Result<()> {
-    let mut current_key: Vec<u8> = Vec::new();
-    let mut best: Vec<u8> = Vec::new();
-
-    cursor.seek_last();
-    loop {
-        // Here the cursor is at the oldest version of the next key in descending order.
-        let Some((key, _)) = cursor.entry() else { return Ok(()) };
-        let (encoded, _) = split(key)?;
-        if page.is_full() {
-            page.result.next = Some(Bytes::copy_from_slice(&current_key));
-            return Ok(());
-        }
-        current_key.clear();
-        current_key.extend_from_slice(encoded);
-
-        // Go from old to new, and keep the newest version at or before `at`.
-        let mut found: Option<Timestamp> = None;
-        let mut passed = 0;
-        while let Some((key, stored)) = cursor.entry() {
-            let (encoded, timestamp) = split(key)?;
-            if encoded != current_key || timestamp > at {
-                break;
-            }
-            page.steps += 1;
-            passed += 1;
-            if passed > STEPS_BEFORE_SEEK {
-                let newest = version::key(&current_key, at);
-                cursor.seek(&newest);
-                if let Some((key, stored)) = cursor.entry() {
-                    found = Some(split(key)?.1);
-                    best.clear();
-                    best.extend_from_slice(stored);
-                }
-                break;
-            }
-            found = Some(timestamp);
-            best.clear();
-            best.extend_from_slice(stored);
-            cursor.previous();
-        }
-        if let Some(timestamp) = found {
-            page.add_visible(&current_key, timestamp, &best)?;
-        }
-
-        // Go to the previous key: step over the remaining versions of this one, or seek if there are many.
-        let mut passed = 0;
-        while let Some((key, _)) = cursor.entry() {
-            if split(key)?.0 != current_key {
-                break;
-            }
-            page.steps += 1;
-            passed += 1;
-            if passed < STEPS_BEFORE_SEEK {
-                cursor.previous();
-            } else {
-                cursor.seek_back(&current_key);
-            }
-        }
-    }
+/// What a key is at the timestamp of a scan.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum KeyState {
+    Live,
+    /// Deleted or expired.
+    Dead,
+    /// All its versions are later.
+    Unwritten,
 }

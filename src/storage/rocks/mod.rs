@@ -88,6 +88,7 @@ pub struct Rocks {
     reads: PointReads,
     writes: WriteOptions,
     rows: RowCache,
+    live_keys: mvcc::LiveKeys,
     probes: Probes,
     misses: Arc<Misses>,
     database: Arc<Database>,
@@ -135,6 +136,7 @@ impl Rocks {
             reads: PointReads::new(None),
             writes,
             rows: RowCache::new(options.row_cache_bytes),
+            live_keys: mvcc::LiveKeys::new(mvcc::IndexThresholds::USUAL),
             probes: Probes::default(),
             misses: Misses::new(),
             database: Arc::new(Database { db, directory: Mutex::new(directory), cache, horizons }),
@@ -296,6 +298,10 @@ impl Reader for Rocks {
         Some(reader::cursor(self.db(), self.database.family(family), None, start, end, BlockCaching::OnlyCached))
     }
 
+    fn live_keys(&self) -> Option<&mvcc::LiveKeys> {
+        Some(&self.live_keys)
+    }
+
     fn spill_directory(&self) -> Option<PathBuf> {
         Some(self.staging())
     }
@@ -331,6 +337,10 @@ impl Engine for Rocks {
         let written = self.db().write_opt(writes, &self.writes);
         PACER.written(bytes);
         self.rows.written(&batch);
+        match written {
+            Ok(()) => self.live_keys.written(&batch),
+            Err(_) => self.live_keys.clear(),
+        }
         // After a failed flush RocksDB fails all writes. If that stops all replicas, the log writer writes no more.
         written.map_err(Error::from).inspect_err(|error| self.break_if_io(error))
     }
@@ -408,6 +418,7 @@ impl Engine for Rocks {
             self.db().ingest_external_file_cf_opts(self.database.family(Family::Data), &options, paths.clone());
         // The files bypass `write`, so any cached row may be outdated.
         self.rows.clear();
+        self.live_keys.clear();
         ingested.map_err(Error::from).inspect_err(|error| self.break_if_io(error))?;
 
         for path in &paths {

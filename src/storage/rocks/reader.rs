@@ -281,7 +281,8 @@ mod tests {
             let start = key(first);
             let end = key(first + 1_000);
             let limits = mvcc::ScanLimits { rows_max: 20, bytes_max: 1 << 20, count_only: false };
-            let cached = mvcc::scan_cached(&*store, &start, &end, Timestamp(8), 0, reverse, limits);
+            let position = mvcc::ScanPosition { scope: mvcc::ScanScope::default(), at: Timestamp(8), now_ms: 0 };
+            let cached = mvcc::IndexedScan { position, reverse, limits }.read_cached(&*store, &start, &end);
             let right = mvcc::scan(&*store, &start, &end, Timestamp(8), 0, reverse, limits).unwrap();
             assert_eq!(right.count, 20);
             cached.inspect(|cached| assert_eq!(*cached, right)).is_some()

@@ -2,6 +2,7 @@
 
 mod caches;
 mod changes;
+mod dead_keys;
 mod durability;
 mod log_writer;
 mod space;

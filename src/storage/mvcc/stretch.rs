@@ -1,0 +1,216 @@
+//! One range of the index of live keys: the keys that a scan of this range has to visit.
+//!
+//! Invariant: a key of the range that is not listed has no row for a reader that the stretch [serves](Stretch::serves).
+//! A listed key has its newest version beside it. So a key that has died stays visible to readers at earlier versions,
+//! until the stretch *forgets* it and stops serving those readers.
+
+use std::collections::BTreeMap;
+use std::ops::Bound::{Included, Unbounded};
+
+use bytes::Bytes;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::types::{Epoch, ShardId, Timestamp};
+
+use crate::budget::allocated;
+
+/// The memory of a listed key without its bytes: an entry in a node of a tree that is half full.
+const KEY_BYTES: usize = 88;
+/// The memory of a stretch without its keys and bounds.
+const STRETCH_BYTES: usize = 768;
+
+/// The shard that scans. Shards have their own timestamps, so a stretch serves only the scope that has created it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ScanScope {
+    /// The id of the shard.
+    pub shard: ShardId,
+    /// The epoch of its range.
+    pub epoch: Epoch,
+    /// The shard has to find the values that expire after this time, in order to delete them.
+    pub keeps_expired_after: Option<Timestamp>,
+}
+
+impl ScanScope {
+    /// The latest expiry that a stretch may forget, in milliseconds since 1970.
+    fn forgotten_ms_max(&self) -> u64 {
+        self.keeps_expired_after.map_or(u64::MAX, Timestamp::millis)
+    }
+}
+
+/// The state that a scan reads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ScanPosition {
+    /// The shard that scans.
+    pub scope: ScanScope,
+    /// Later versions are invisible. No write of the range at or before this timestamp may be in progress.
+    pub at: Timestamp,
+    /// Values that have expired by this time are left out.
+    pub now_ms: u64,
+}
+
+/// How long a version has a row.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Lifetime {
+    Unlimited,
+    UntilMs(u64),
+    Deleted,
+}
+
+/// The newest version of a listed key.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct NewestVersion {
+    pub timestamp: Timestamp,
+    pub lifetime: Lifetime,
+}
+
+impl NewestVersion {
+    /// The timestamp from which on no reader needs to know of the key. A reader before an expiry still has to log it.
+    fn needless_from(&self, scope: &ScanScope) -> Option<Timestamp> {
+        match self.lifetime {
+            Lifetime::Unlimited => None,
+            Lifetime::UntilMs(expires_ms) if expires_ms > scope.forgotten_ms_max() => None,
+            Lifetime::UntilMs(expires_ms) => Some(self.timestamp.max(Timestamp::from_millis(expires_ms))),
+            Lifetime::Deleted => Some(self.timestamp),
+        }
+    }
+}
+
+/// The listed keys that a scan has skipped.
+#[derive(Default)]
+pub(super) struct SkippedKeys {
+    /// Their latest expiry.
+    pub ran_out_ms: Option<u64>,
+    /// How many of those in the current stretch could be forgotten.
+    pub needless: usize,
+}
+
+/// A range of encoded keys, with those that may have a row.
+pub(super) struct Stretch {
+    pub start: Bytes,
+    pub end: Bytes,
+    pub scope: ScanScope,
+    /// When a scan created or last used the stretch, on the index's counter.
+    pub used_at: u64,
+    /// False while a scan reads the stored keys. Until then, the stretch only collects writes.
+    pub is_complete: bool,
+    /// The number of keys that were listed since the last call of [`Stretch::forget`].
+    pub added: usize,
+    /// All forgotten keys are dead from this timestamp on.
+    since: Timestamp,
+    keys: BTreeMap<Box<[u8]>, NewestVersion>,
+    key_bytes: usize,
+}
+
+impl Stretch {
+    /// An incomplete stretch without keys.
+    pub fn new(start: &[u8], end: &[u8], scope: ScanScope, used_at: u64) -> Stretch {
+        Stretch {
+            start: Bytes::copy_from_slice(start),
+            end: Bytes::copy_from_slice(end),
+            scope,
+            used_at,
+            is_complete: false,
+            added: 0,
+            since: Timestamp::ZERO,
+            keys: BTreeMap::new(),
+            key_bytes: 0,
+        }
+    }
+
+    /// The number of listed keys.
+    pub fn listed(&self) -> usize {
+        self.keys.len()
+    }
+
+    /// The memory in use, in bytes.
+    pub fn memory(&self) -> usize {
+        STRETCH_BYTES + self.start.len() + self.end.len() + self.key_bytes
+    }
+
+    /// Whether all keys that are not listed are dead at this position.
+    pub fn serves(&self, position: &ScanPosition) -> bool {
+        let expired_ms = self.since.millis().min(self.scope.forgotten_ms_max());
+        let is_recent = self.since <= position.at && expired_ms <= position.now_ms;
+        self.is_complete && (is_recent || planted::is(Bug::LaterDeletionSkipped))
+    }
+
+    /// Lists a key with this version, unless it is listed with a newer one.
+    pub fn list(&mut self, encoded: &[u8], version: NewestVersion) {
+        match self.keys.get_mut(encoded) {
+            Some(listed) if listed.timestamp > version.timestamp => {}
+            Some(listed) => *listed = version,
+            None => {
+                self.keys.insert(encoded.into(), version);
+                self.key_bytes += key_memory(encoded);
+                self.added += 1;
+            }
+        }
+    }
+
+    /// Whether a key is listed with a version after `timestamp`.
+    pub fn lists_after(&self, encoded: &[u8], timestamp: Timestamp) -> bool {
+        self.keys.get(encoded).is_some_and(|listed| listed.timestamp > timestamp)
+    }
+
+    /// The first key from `from` on that may have a row. `bound` is the start of a reverse scan, or the end of another.
+    pub fn next_to_visit(
+        &self,
+        (from, bound): (&[u8], &[u8]),
+        reverse: bool,
+        position: &ScanPosition,
+        skipped: &mut SkippedKeys,
+    ) -> Option<&[u8]> {
+        let mut may_have_row = |version: &NewestVersion| {
+            match version.lifetime {
+                _ if version.timestamp > position.at && !planted::is(Bug::LaterDeletionSkipped) => return true,
+                Lifetime::Unlimited => return true,
+                Lifetime::UntilMs(expires_ms) if expires_ms > position.now_ms => return true,
+                Lifetime::UntilMs(expires_ms) => skipped.ran_out_ms = skipped.ran_out_ms.max(Some(expires_ms)),
+                Lifetime::Deleted => {}
+            }
+            let is_needless = version.needless_from(&self.scope).is_some_and(|from| from <= position.at);
+            skipped.needless += usize::from(is_needless);
+            false
+        };
+
+        let found = if reverse {
+            let keys = self.keys.range::<[u8], _>((Unbounded, Included(from))).rev();
+            keys.take_while(|(key, _)| key[..] >= *bound).find(|(_, version)| may_have_row(version))
+        } else {
+            let keys = self.keys.range::<[u8], _>((Included(from), Unbounded));
+            keys.take_while(|(key, _)| key[..] < *bound).find(|(_, version)| may_have_row(version))
+        };
+        found.map(|(key, _)| &key[..])
+    }
+
+    /// Forgets the keys that are dead at `at`, except for up to `kept` that have died last.
+    pub fn forget(&mut self, at: Timestamp, kept: usize) {
+        self.added = 0;
+        let deaths = self.keys.values().filter_map(|version| version.needless_from(&self.scope));
+        let mut deaths: Vec<Timestamp> = deaths.filter(|death| *death <= at).collect();
+        let Some(last) = deaths.len().checked_sub(kept + 1) else { return };
+
+        self.since = self.since.max(*deaths.select_nth_unstable(last).1);
+        self.keys.retain(|key, version| {
+            let stays = version.needless_from(&self.scope).is_none_or(|death| death > self.since);
+            self.key_bytes -= if stays { 0 } else { key_memory(key) };
+            stays
+        });
+    }
+
+    /// Adds the range and the keys of a stretch that touches this one, or that has collected later writes of it.
+    pub fn absorb(&mut self, other: Stretch) {
+        assert!(other.start <= self.end && self.start <= other.end, "two joined stretches leave a gap");
+        for (key, version) in &other.keys {
+            self.list(key, *version);
+        }
+
+        self.start = other.start.min(self.start.clone());
+        self.end = other.end.max(self.end.clone());
+        self.since = self.since.max(other.since);
+        self.used_at = self.used_at.max(other.used_at);
+    }
+}
+
+fn key_memory(encoded: &[u8]) -> usize {
+    KEY_BYTES + allocated(encoded.len())
+}
