@@ -28,6 +28,7 @@ mod filter;
 mod former_names;
 mod lookup;
 mod names;
+pub mod order_page;
 pub mod pem;
 mod pipeline;
 mod questions;

@@ -13,7 +13,7 @@ use trivet_base::types::{Error, Result};
 
 /// Maximum number of digits before the decimal point. Small enough that the sum over all orders of a user never
 /// overflows.
-const WHOLE_DIGITS_MAX: usize = 12;
+pub(super) const WHOLE_DIGITS_MAX: usize = 12;
 
 /// A non-negative amount.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]

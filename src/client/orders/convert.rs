@@ -211,7 +211,7 @@ fn status(field: &str, number: i32) -> Result<Status> {
     })
 }
 
-fn status_number(status: Status) -> i32 {
+pub(super) fn status_number(status: Status) -> i32 {
     let status = match status {
         Status::AwaitingPayment => OrderStatus::AwaitingPayment,
         Status::Paid => OrderStatus::Paid,

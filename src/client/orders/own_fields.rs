@@ -22,7 +22,7 @@ pub(super) const FIXED: [&str; 8] =
 /// Maximum number of bytes of the names and values of the own fields of all items of a new order.
 pub const ITEM_FIELDS_BYTES_MAX: usize = 256 << 10;
 /// The fields that the service reads in an item.
-const FIXED_IN_ITEM: [&str; 3] = ["product_id", "quantity", "price"];
+pub(super) const FIXED_IN_ITEM: [&str; 3] = ["product_id", "quantity", "price"];
 
 /// The field of a document that has the amount of a credit note.
 pub const CREDIT_FIELD: &str = "trivet_credit";

@@ -15,7 +15,7 @@ use bytes::Bytes;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use trivet_base::types::{
-    Answer, Error, Header, Lookup, ReadLevel, Reason, Result, ScanBounds, ScanRequest, Timestamp, Versioned,
+    Answer, Error, Header, Lookup, ReadLevel, Reason, Result, Row, ScanBounds, ScanRequest, Timestamp, Versioned,
 };
 
 use super::archive;
@@ -95,6 +95,38 @@ pub struct Listed {
     pub page_token: Option<Bytes>,
     /// Number of rows skipped because they are not valid orders.
     pub unreadable: u32,
+}
+
+/// A form in which a page of a list collects its orders.
+pub(super) trait ListPage {
+    /// Reserves memory for the orders in these rows.
+    fn reserve_for(&mut self, rows: &[Row]);
+
+    /// Adds the order in a row if `params` selects it. Returns its status in either case, or `None` if the row is no order.
+    fn add_row(&mut self, row: &[u8], version: Timestamp, params: &ListParams) -> Option<Status>;
+
+    /// Completes the page after its last row.
+    fn finish(&mut self, page_token: Option<Bytes>, unreadable: u32);
+}
+
+impl ListPage for Listed {
+    fn reserve_for(&mut self, rows: &[Row]) {
+        self.orders.reserve(rows.len());
+    }
+
+    fn add_row(&mut self, row: &[u8], version: Timestamp, params: &ListParams) -> Option<Status> {
+        let order = parsing::listed_order(row)?;
+        let status = order.status;
+        if params.selects(status) {
+            self.orders.push(ListedOrder { order, version });
+        }
+        Some(status)
+    }
+
+    fn finish(&mut self, page_token: Option<Bytes>, unreadable: u32) {
+        self.page_token = page_token;
+        self.unreadable = unreadable;
+    }
 }
 
 /// The number and the total amount of a user's orders.
@@ -186,6 +218,11 @@ impl Orders {
     /// Errors: `INVALID_REQUEST`; `INVALID_CURSOR` if the page token is invalid or belongs to another request; the
     /// errors of a view that is not as fresh as requested.
     pub async fn list(&self, params: &ListParams) -> Result<Answer<Listed>> {
+        self.fill_page(params, Listed { orders: Vec::new(), page_token: None, unreadable: 0 }).await
+    }
+
+    /// Like [`Orders::list`], for any form of page. `listed` must be empty.
+    pub(super) async fn fill_page<P: ListPage>(&self, params: &ListParams, mut listed: P) -> Result<Answer<P>> {
         keys::check_text("the user id", &params.user_id, ID_BYTES_MAX)?;
         let fixed_params = params.fixed_params();
         let mut cursor =
@@ -196,15 +233,16 @@ impl Orders {
         } as usize;
 
         let view = self.table(ORDERS_BY_USER);
-        let mut listed = Listed { orders: Vec::new(), page_token: None, unreadable: 0 };
         let mut first: Option<Header> = None;
+        let mut count = 0;
         let mut bytes = 0;
+        let mut unreadable = 0;
         for _ in 0..SCANS_MAX {
             let request = ScanRequest {
                 bounds: params.bounds(),
                 // Read no more rows than the page still lacks. So the page takes every matching row that is read, and
                 // the next page can continue at the cursor of this scan.
-                rows_max: page_size - listed.orders.len(),
+                rows_max: page_size - count,
                 cursor: cursor.take(),
                 level: params.level,
                 ..ScanRequest::default()
@@ -214,25 +252,26 @@ impl Orders {
             // page.
             first = Some(first.map_or(header.clone(), |first| older(first, header)));
 
-            listed.orders.reserve(page.rows.len());
-            for row in page.rows {
-                match row.value.as_deref().and_then(parsing::listed_order) {
-                    Some(order) if params.statuses.is_empty() || params.statuses.contains(&order.status) => {
-                        bytes += row.value.as_ref().map_or(0, Bytes::len);
-                        listed.orders.push(ListedOrder { order, version: row.timestamp });
+            listed.reserve_for(&page.rows);
+            for row in &page.rows {
+                let value: &[u8] = row.value.as_deref().unwrap_or_default();
+                match listed.add_row(value, row.timestamp, params) {
+                    Some(status) if params.selects(status) => {
+                        count += 1;
+                        bytes += value.len();
                     }
                     Some(_) => {}
-                    None => listed.unreadable += 1,
+                    None => unreadable += 1,
                 }
             }
 
             cursor = page.cursor;
-            if cursor.is_none() || listed.orders.len() >= page_size || bytes >= LISTED_BYTES_MAX {
+            if cursor.is_none() || count >= page_size || bytes >= LISTED_BYTES_MAX {
                 break;
             }
         }
 
-        listed.page_token = cursor.map(|cursor| page_token::encode(&fixed_params, &cursor));
+        listed.finish(cursor.map(|cursor| page_token::encode(&fixed_params, &cursor)), unreadable);
         let header = first.ok_or_else(|| Error::internal("a list was made without reading a page"))?;
         Ok(Answer { header, body: listed })
     }
@@ -267,6 +306,11 @@ impl Orders {
 }
 
 impl ListParams {
+    /// Whether the list includes orders in this status.
+    pub(super) fn selects(&self, status: Status) -> bool {
+        self.statuses.is_empty() || self.statuses.contains(&status)
+    }
+
     /// The rows of the view to read. Without times, this is a plain scan, which nodes of every release answer.
     fn bounds(&self) -> ScanBounds {
         if self.since_ms.is_none() && self.until_ms.is_none() {

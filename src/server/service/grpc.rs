@@ -20,7 +20,6 @@ use trivet_base::types::Limits;
 use trivet_node::PeerService;
 use trivet_node::security::TrustedProxies;
 use trivet_wire as wire;
-use trivet_wire::proto::orders::v1::orders_server::OrdersServer;
 use trivet_wire::proto::queue::v1::leases_server::LeasesServer;
 use trivet_wire::proto::queue::v1::queue_server::QueueServer;
 use trivet_wire::proto::{DESCRIPTORS, v1};
@@ -45,6 +44,7 @@ use super::listen::{self, GrpcConnections};
 use super::mirror::Mirror;
 use super::orders::Orders;
 use super::orders_expiry;
+use super::orders_routes::OrdersRoutes;
 use super::outbound::counted;
 use super::parts::Caller;
 use super::queue::Queues;
@@ -380,7 +380,7 @@ fn routes(edge: &Edge, library: &Library, health: &HealthReporter) -> io::Result
     let mut routes = core_services(edge);
     routes
         .add_service(bounded!(edge, v1::approval_server::ApprovalServer::new(Approval(edge.clone()))))
-        .add_service(bounded!(edge, OrdersServer::new(Orders(library.clone()))))
+        .add_service(bounded!(edge, OrdersRoutes::new(Orders(library.clone()))))
         .add_service(bounded!(edge, QueueServer::new(Queues(library.clone()))))
         .add_service(bounded!(edge, LeasesServer::new(Queues(library.clone()))))
         .add_service(health.max_decoding_message_size(SHORT_MESSAGE_BYTES_MAX))

@@ -26,6 +26,7 @@
 //! and `queue` have the same port, but reach the tables through a client, as applications do (`library`). The port also
 //! serves grpc.health.v1, reflection, and the traffic between nodes, which the module `node` handles.
 //! `orders_forwarding` sends a change of an order whole to its leader, with the metadata of `forwarded`.
+//! `orders_routes` lets a list return orders that are already encoded.
 //!
 //! The HTTP port calls the same services through `in_process`, and `idempotency` gives request ids to its writes.
 //!
@@ -69,6 +70,7 @@ mod mirror;
 mod orders;
 mod orders_expiry;
 mod orders_forwarding;
+mod orders_routes;
 mod outbound;
 mod parts;
 mod pipeline;

@@ -8,6 +8,7 @@ use trivet_client::orders::schema::{ORDERS, ORDERS_BY_USER, PRODUCTS, USER_STATS
 use trivet_client::orders::{
     self, ArchiveParams, Checkout, ListParams, NewOrder, OwnFields, ReadParams, Steps, TransitionParams, Update,
 };
+use trivet_wire::order_page::EncodedOrderPage;
 use trivet_wire::proto::orders::v1::{self, orders_server};
 use trivet_wire::{max_source_age, to_status};
 
@@ -22,6 +23,20 @@ use super::orders_forwarding::{OrderChange, forward};
 pub struct Orders(pub Library);
 
 impl Orders {
+    /// Serves `ListUserOrders`. The generated trait cannot return encoded orders, so `orders_routes` calls this instead.
+    pub(super) async fn list(
+        &self,
+        request: Request<v1::ListUserOrdersRequest>,
+    ) -> Result<Response<Answer<EncodedOrderPage>>, Status> {
+        let max = max_source_age(request.get_ref().level);
+        let work = move |handle: orders::Orders, params: ListParams| async move {
+            let handle = handle.max_source_age(max);
+            orders::list_encoded(&handle, &params).await
+        };
+        let place = (ORDERS_BY_USER, Some(request.get_ref().user_id.clone()));
+        self.call(Method::ListUserOrders, Effect::None, place, request, work).await
+    }
+
     /// `place` is the main table of the call and its key there, for the slow log.
     async fn call<Q, W, B, A, F>(
         &self,
@@ -179,17 +194,6 @@ impl orders_server::Orders for Orders {
         };
         let place = (ORDERS, Some(request.get_ref().order_id.clone()));
         self.call(Method::GetOrder, Effect::None, place, request, work).await
-    }
-
-    async fn list_user_orders(
-        &self,
-        request: Request<v1::ListUserOrdersRequest>,
-    ) -> Result<Response<v1::ListUserOrdersResponse>, Status> {
-        let max = max_source_age(request.get_ref().level);
-        let work =
-            async move |orders: orders::Orders, params: ListParams| orders.max_source_age(max).list(&params).await;
-        let place = (ORDERS_BY_USER, Some(request.get_ref().user_id.clone()));
-        self.call(Method::ListUserOrders, Effect::None, place, request, work).await
     }
 
     async fn user_stats(

@@ -3,6 +3,7 @@
 mod archiving;
 mod checking_out;
 mod creating;
+mod encoding;
 mod ids;
 mod importing;
 mod model;

@@ -1,0 +1,112 @@
+//! Reads compact JSON in place: JSON without white space, escape sequences and exponents.
+//!
+//! Each method returns `None` for anything else, whether or not it is valid JSON. The caller then uses the full parser.
+
+/// Maximum number of nested objects and lists in a skipped value.
+const DEPTH_MAX: usize = 16;
+
+/// A position in a JSON text. It is unspecified after a method has returned `None`.
+pub(super) struct CompactJson<'a> {
+    text: &'a str,
+    at: usize,
+}
+
+impl<'a> CompactJson<'a> {
+    pub(super) fn new(text: &'a str) -> CompactJson<'a> {
+        CompactJson { text, at: 0 }
+    }
+
+    pub(super) fn position(&self) -> usize {
+        self.at
+    }
+
+    /// The text between this position and the current one.
+    pub(super) fn since(&self, start: usize) -> Option<&'a str> {
+        self.text.get(start..self.at)
+    }
+
+    /// The unread bytes.
+    pub(super) fn rest(&self) -> &'a [u8] {
+        &self.text.as_bytes()[self.at..]
+    }
+
+    /// Skips `literal` if it comes next. Inlining replaces the call of `memcmp` by a comparison with a constant.
+    #[inline(always)]
+    pub(super) fn skip(&mut self, literal: &str) -> bool {
+        let is_next = self.rest().starts_with(literal.as_bytes());
+        if is_next {
+            self.at += literal.len();
+        }
+        is_next
+    }
+
+    /// Skips `literal`, which must come next.
+    #[inline(always)]
+    pub(super) fn after(&mut self, literal: &str) -> Option<&mut Self> {
+        if self.skip(literal) { Some(self) } else { None }
+    }
+
+    /// Reads a string, and returns it without its quotes.
+    pub(super) fn string(&mut self) -> Option<&'a str> {
+        let start = self.after("\"")?.at;
+        self.at += self.rest().iter().position(|&byte| matches!(byte, b'"' | b'\\' | 0..0x20))?;
+        let string = self.since(start)?;
+        self.skip("\"").then_some(string)
+    }
+
+    /// Reads a number without a sign, as it is written.
+    pub(super) fn number(&mut self) -> Option<&'a str> {
+        let start = self.at;
+        if !self.skip("0") {
+            self.skip_digits()?;
+        }
+        if self.skip(".") {
+            self.skip_digits()?;
+        }
+        self.since(start)
+    }
+
+    /// Reads a list. `element` reads each of its elements.
+    pub(super) fn list(&mut self, element: impl FnMut(&mut Self) -> Option<()>) -> Option<()> {
+        self.after("[")?.members("]", element)
+    }
+
+    /// Checks and skips any value.
+    pub(super) fn skip_value(&mut self) -> Option<()> {
+        self.skip_nested(DEPTH_MAX)
+    }
+
+    fn skip_nested(&mut self, depth: usize) -> Option<()> {
+        match *self.rest().first()? {
+            b'"' => self.string().map(|_| ()),
+            b'0'..=b'9' => self.number().map(|_| ()),
+            b'-' => self.after("-")?.number().map(|_| ()),
+            b'[' => self.list(|json| json.skip_nested(depth.checked_sub(1)?)),
+            b'{' => self.after("{")?.members("}", |json| {
+                json.string()?;
+                json.after(":")?.skip_nested(depth.checked_sub(1)?)
+            }),
+            _ => (self.skip("null") || self.skip("true") || self.skip("false")).then_some(()),
+        }
+    }
+
+    #[inline(always)]
+    fn members(&mut self, closing: &str, mut member: impl FnMut(&mut Self) -> Option<()>) -> Option<()> {
+        if self.skip(closing) {
+            return Some(());
+        }
+
+        loop {
+            member(self)?;
+            if !self.skip(",") {
+                return self.skip(closing).then_some(());
+            }
+        }
+    }
+
+    fn skip_digits(&mut self) -> Option<()> {
+        let count = self.rest().iter().take_while(|byte| byte.is_ascii_digit()).count();
+        self.at += count;
+        (count > 0).then_some(())
+    }
+}

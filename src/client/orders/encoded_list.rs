@@ -1,0 +1,124 @@
+//! Lists orders for the gRPC service: each stored row becomes protobuf in one pass, without an allocation.
+//!
+//! The library writes documents as compact JSON, with the fields in the order of the protobuf message. So their texts,
+//! amounts and own fields can be copied as they are. A row in any other form, or with a field of the service (see
+//! `changes`), goes through `parsing` and `convert`. Both ways give the same bytes, and only `parsing` rejects a row.
+//!
+//! The numbers of the fields are those in `orders.proto`.
+
+use bytes::Bytes;
+use trivet_base::types::{Answer, Result, Row, Timestamp};
+use trivet_wire::order_page::{EncodedOrderPage, FieldWriter};
+use trivet_wire::proto::orders::v1;
+
+use super::amount::WHOLE_DIGITS_MAX;
+use super::compact_json::CompactJson;
+use super::convert::status_number;
+use super::own_fields::{FIXED, FIXED_IN_ITEM, SERVICE_FIELDS};
+use super::read::{ListPage, ListParams};
+use super::state::Status;
+use super::{Orders, parsing};
+
+/// The number of the field `ListUserOrdersResponse.orders`.
+const ORDERS_FIELD: u32 = 2;
+
+/// Like [`Orders::list`], but returns the orders as protobuf.
+pub async fn list_encoded(orders: &Orders, params: &ListParams) -> Result<Answer<EncodedOrderPage>> {
+    orders.fill_page(params, EncodedOrderPage::default()).await
+}
+
+impl ListPage for EncodedOrderPage {
+    fn reserve_for(&mut self, rows: &[Row]) {
+        // Names and the trace are more than half of a usual row.
+        let stored: usize = rows.iter().map(|row| row.value.as_ref().map_or(0, Bytes::len)).sum();
+        self.orders.reserve(stored / 2);
+    }
+
+    fn add_row(&mut self, row: &[u8], version: Timestamp, params: &ListParams) -> Option<Status> {
+        if let Some(status) = copy_row(&mut self.orders, row, version, params) {
+            return Some(status);
+        }
+
+        let order = parsing::listed_order(row)?;
+        let status = order.status;
+        if params.selects(status) {
+            self.orders.message(ORDERS_FIELD, &v1::ListedOrder { order: Some(order.into()), version: version.0 });
+        }
+        Some(status)
+    }
+
+    fn finish(&mut self, page_token: Option<Bytes>, unreadable: u32) {
+        self.page_token = page_token;
+        self.unreadable = unreadable;
+    }
+}
+
+/// Like [`ListPage::add_row`], but returns `None` for each row that needs the full parser.
+pub(super) fn copy_row(page: &mut FieldWriter, row: &[u8], version: Timestamp, params: &ListParams) -> Option<Status> {
+    let mut json = CompactJson::new(std::str::from_utf8(row).ok()?);
+    let mut status = None;
+
+    // An order in another status is read to its end too, because the page counts all unreadable rows.
+    page.nested(ORDERS_FIELD, |listed| {
+        status = listed.nested(1, |order| copy_order(&mut json, order));
+        listed.fixed64(2, version.0);
+        status.filter(|&status| params.selects(status))
+    });
+    status
+}
+
+fn copy_order(json: &mut CompactJson<'_>, order: &mut FieldWriter) -> Option<Status> {
+    order.string(1, [json.after(r#"{"order_id":"#)?.string()?]);
+    order.string(2, [json.after(r#","business_key":"#)?.string()?]);
+    order.string(3, [json.after(r#","user_id":"#)?.string()?]);
+
+    let status = Status::named(json.after(r#","status":"#)?.string()?)?;
+    order.varint(4, u64::try_from(status_number(status)).ok()?);
+    order.string(5, [printed_amount(json.after(r#","amount":"#)?)?]);
+    json.after(r#","items":"#)?.list(|json| order.nested(6, |item| copy_item(json, item)))?;
+    order.varint(7, json.after(r#","created_ms":"#)?.number()?.parse::<u64>().ok()?);
+    order.varint(8, json.after(r#","updated_ms":"#)?.number()?.parse::<u64>().ok()?);
+
+    if json.skip(r#","trace":"#) {
+        json.list(CompactJson::skip_value)?;
+    }
+    copy_own_fields(json, order, 10, &FIXED)?;
+    json.after("}")?.rest().is_empty().then_some(status)
+}
+
+fn copy_item(json: &mut CompactJson<'_>, item: &mut FieldWriter) -> Option<()> {
+    item.string(1, [json.after(r#"{"product_id":"#)?.string()?]);
+    let quantity = json.after(r#","quantity":"#)?.number()?.parse::<u32>().ok()?;
+    item.varint(2, u64::from(quantity));
+
+    if json.skip(r#","price":"#) {
+        item.string(3, [printed_amount(json)?]);
+    }
+    copy_own_fields(json, item, 4, &FIXED_IN_ITEM)?;
+    json.skip("}").then_some(())
+}
+
+/// Copies the remaining fields of an object, if their names ascend and none has a meaning for the service.
+fn copy_own_fields(json: &mut CompactJson<'_>, message: &mut FieldWriter, field: u32, fixed: &[&str]) -> Option<()> {
+    let start = json.position();
+    let mut previous = "";
+    while json.skip(",") {
+        let name = json.string()?;
+        if name <= previous || name == "trace" || fixed.contains(&name) || SERVICE_FIELDS.contains(&name) {
+            return None;
+        }
+        json.after(":")?.skip_value()?;
+        previous = name;
+    }
+
+    if let Some(fields) = json.since(start)?.strip_prefix(',') {
+        message.string(field, ["{", fields, "}"]);
+    }
+    Some(())
+}
+
+/// Reads an amount that is written as an [`Amount`](super::Amount) prints itself.
+fn printed_amount<'a>(json: &mut CompactJson<'a>) -> Option<&'a str> {
+    let amount = json.number()?;
+    matches!(amount.as_bytes(), [whole @ .., b'.', _, _] if whole.len() <= WHOLE_DIGITS_MAX).then_some(amount)
+}
