@@ -3,6 +3,9 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use parking_lot::Mutex;
 
 /// Version 1 reports a number near 2^63 for "no limit". No real limit is as large as this.
 const MEMORY_UNLIMITED: u64 = 1 << 60;
@@ -26,15 +29,23 @@ pub struct ControlGroups {
 }
 
 impl ControlGroups {
-    /// The groups of this process. They are looked up each time, because a process can be moved while it runs.
-    pub fn own() -> Option<ControlGroups> {
-        ControlGroups::below(Path::new("/"))
+    /// The groups of this process. Each call checks them, because a process can be moved while it runs.
+    pub fn own() -> Option<Arc<ControlGroups>> {
+        static KNOWN: Mutex<Option<Arc<ControlGroups>>> = Mutex::new(None);
+        let mut known = KNOWN.lock();
+        *known = ControlGroups::below(Path::new("/"), known.take());
+        known.clone()
     }
 
-    fn below(root: &Path) -> Option<ControlGroups> {
+    /// Returns `known` if the process is still in these groups, because the list of mounts is expensive to read.
+    fn below(root: &Path, known: Option<Arc<ControlGroups>>) -> Option<Arc<ControlGroups>> {
         let memberships = text(root, "proc/self/cgroup")?;
+        if known.as_ref().is_some_and(|known| known.memberships == memberships) {
+            return known;
+        }
+
         let mounts = text(root, "proc/self/mountinfo")?;
-        Some(ControlGroups { root: root.to_owned(), memberships, mounts })
+        Some(Arc::new(ControlGroups { root: root.to_owned(), memberships, mounts }))
     }
 
     /// The tightest limit of processor time, if there is one.
@@ -129,7 +140,7 @@ mod tests {
             fs::create_dir_all(path.parent().expect("a folder")).expect("created");
             fs::write(path, content).expect("written");
         }
-        let groups = ControlGroups::below(root.path()).expect("both files exist");
+        let groups = ControlGroups::below(root.path(), None).expect("both files exist");
         (groups.quota(), groups.memory_bytes())
     }
 
@@ -174,5 +185,20 @@ mod tests {
             assert_eq!(limits("0::/\n", VERSION_2, &files), (None, None), "{content:?}");
         }
         assert_eq!(limits("nonsense", "a - b\n - \n", &[]), (None, None));
+    }
+
+    #[test]
+    fn the_mounts_are_read_again_only_after_the_process_has_moved() {
+        let root = tempfile::tempdir().expect("a directory");
+        let own = root.path().join("proc/self");
+        fs::create_dir_all(&own).expect("created");
+
+        let mut known = None;
+        for (memberships, mounts, expected) in [("0::/a", "1", "1"), ("0::/a", "2", "1"), ("0::/b", "3", "3")] {
+            fs::write(own.join("cgroup"), memberships).expect("written");
+            fs::write(own.join("mountinfo"), mounts).expect("written");
+            known = ControlGroups::below(root.path(), known);
+            assert_eq!(known.as_ref().expect("both files exist").mounts, expected);
+        }
     }
 }
