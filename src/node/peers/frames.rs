@@ -140,6 +140,8 @@ async fn exchange_frames(
     let mut unsent = vec![first];
     *last_received.lock() = Some(peers.clock.now());
 
+    let frames_sent = ::metrics::counter!(metrics::FRAMES_SENT);
+    let flush_frames = ::metrics::histogram!(metrics::FLUSH_FRAMES);
     loop {
         if !unsent.is_empty() {
             // Other groups may be about to send frames that could join this flush. So wait for one turn of the
@@ -163,8 +165,8 @@ async fn exchange_frames(
                 frames.push(frame);
             }
 
-            ::metrics::counter!(metrics::FRAMES_SENT).increment(frames.len() as u64);
-            ::metrics::histogram!(metrics::FLUSH_FRAMES).record(frames.len() as f64);
+            frames_sent.increment(frames.len() as u64);
+            flush_frames.record(frames.len() as f64);
             permit.send(FrameBatch {
                 cluster: peers.cluster.load(Ordering::Relaxed),
                 from_node: peers.me.0,

@@ -156,6 +156,7 @@ pub enum PendingKind {
 /// Proposes the queued commands until the last sender of the queue is dropped.
 pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc::Receiver<PendingEntry>) {
     let mut waiting = ProposerQueues::default();
+    let histograms = ProposalHistograms::look_up();
     loop {
         if waiting.turns.is_empty() {
             match queue.recv().await {
@@ -179,7 +180,7 @@ pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc:
         if answers.is_empty() {
             proposal.stamped = wall.0;
         } else {
-            measure(&proposal);
+            histograms.record(&proposal);
             writer.note_crowd(answers.len());
         }
 
@@ -203,12 +204,27 @@ async fn yield_to_writers<T>(queue: &mpsc::Receiver<T>) {
     }
 }
 
-fn measure(proposal: &log::Proposal) {
-    let pieces = proposal.pieces.iter().filter_map(|piece| piece.proposal.as_ref());
-    let commands: usize = pieces.chain([proposal]).map(|part| part.commands.len()).sum();
-    ::metrics::histogram!(metrics::PROPOSAL_COMMANDS).record(commands as f64);
-    if !proposal.pieces.is_empty() {
-        ::metrics::histogram!(metrics::PROPOSAL_GUESTS).record(proposal.pieces.len() as f64);
+/// The histograms of proposals. A proposer looks them up in the registry only once.
+struct ProposalHistograms {
+    commands: ::metrics::Histogram,
+    guests: ::metrics::Histogram,
+}
+
+impl ProposalHistograms {
+    fn look_up() -> ProposalHistograms {
+        ProposalHistograms {
+            commands: ::metrics::histogram!(metrics::PROPOSAL_COMMANDS),
+            guests: ::metrics::histogram!(metrics::PROPOSAL_GUESTS),
+        }
+    }
+
+    fn record(&self, proposal: &log::Proposal) {
+        let pieces = proposal.pieces.iter().filter_map(|piece| piece.proposal.as_ref());
+        let commands: usize = pieces.chain([proposal]).map(|part| part.commands.len()).sum();
+        self.commands.record(commands as f64);
+        if !proposal.pieces.is_empty() {
+            self.guests.record(proposal.pieces.len() as f64);
+        }
     }
 }
 
