@@ -22,7 +22,7 @@ use crate::origin::CallOrigin;
 use crate::routing::known_rules::RuleEffects;
 use crate::routing::map::{Anchor, ShardState};
 use crate::routing::own_node::OwnNode;
-use crate::routing::replicas::{Requirements, choose};
+use crate::routing::replicas::{ClientPlace, Requirements, choose};
 use crate::routing::retry::{AfterFailure, RetryState};
 use crate::routing::topologies::Topologies;
 use crate::routing::window::UnaryWindow;
@@ -374,9 +374,9 @@ impl Core {
         let Some(entry) = map.table(table) else { return Ok(None) };
         let (shard, state) = entry.locate(anchor).map_err(|error| retries.last_word(error))?;
 
-        let zone = self.options.zone.as_deref();
+        let place = ClientPlace { zone: self.options.zone.as_deref(), own_node: self.own_node.get().map(|own| own.id) };
         let nobody = || Error::new(Reason::NotReady, "the cluster's topology names no node: try again later");
-        let (node, connection) = choose(map, shard, state, requirements, zone, self.topologies.rules(), retries)
+        let (node, connection) = choose(map, shard, state, requirements, place, self.topologies.rules(), retries)
             .ok_or_else(|| retries.last_word(nobody()))?;
 
         let responses_seen = state.responses.load(Ordering::Relaxed);

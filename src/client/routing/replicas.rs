@@ -2,9 +2,10 @@
 //!
 //! Order of preference
 //! 1. the leader, if the request needs it
-//! 2. the replica that [`ReadFrom`] selects
-//! 3. any other replica of the shard, those on evacuated nodes last
-//! 4. any other node, which forwards the request
+//! 2. for the client of a node, the replica on that node
+//! 3. the replica that [`ReadFrom`] selects
+//! 4. any other replica of the shard, those on evacuated nodes last
+//! 5. any other node, which forwards the request
 //!
 //! An unhealthy node, or the node at which the previous attempt failed, is only used if no other is left. The choice
 //! does not affect correctness, because a replica answers only if it can prove the requested freshness.
@@ -31,13 +32,22 @@ pub(crate) struct Requirements {
     pub(crate) read_from: ReadFrom,
 }
 
+/// Where a client runs.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct ClientPlace<'a> {
+    /// The zone in the client's options.
+    pub(crate) zone: Option<&'a str>,
+    /// The node in whose process the client runs.
+    pub(crate) own_node: Option<NodeId>,
+}
+
 /// Selects a node. None if the cluster map has no nodes.
 pub(crate) fn choose(
     map: &ClusterMap,
     shard: &ShardDescriptor,
     state: &ShardState,
     requirements: Requirements,
-    zone: Option<&str>,
+    ClientPlace { zone, own_node }: ClientPlace<'_>,
     rules: &KnownRules,
     retries: &RetryState,
 ) -> Option<(NodeId, Connection)> {
@@ -59,6 +69,10 @@ pub(crate) fn choose(
     let replicas = || shard.replicas.iter().cycle().skip(turn).take(count).filter_map(|replica| named(replica.node));
     let evacuated = rules.evacuated();
     let serving = || replicas().filter(is_usable).filter(|(node, _)| !evacuated.contains(node));
+
+    if spread && let Some(own) = own_node.and_then(|own| serving().find(|(node, _)| *node == own)) {
+        return Some(own);
+    }
 
     // Among equally good replicas, the first one is selected. `replicas` starts with a different one each time.
     let best = match requirements.read_from {
