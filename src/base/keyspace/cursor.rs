@@ -10,6 +10,8 @@ use super::Layout;
 use crate::types::{Error, Partitioning, Reason, Result, ScanBounds, Timestamp};
 
 const FORMAT: u8 = 1;
+/// The memory that [`fingerprint`] reserves for the table and the bounds of a scan.
+const FINGERPRINTED_BYTES_USUAL: usize = 128;
 /// Begins a [`CursorCut`]. No encoded key contains these bytes.
 const CUT_MARK: &[u8] = b"\0\0cut\0\0";
 
@@ -103,7 +105,7 @@ impl CursorCut {
 
 /// Identifies a scan by the keys that it visits. Page size, filter, counting and freshness may change between pages.
 pub(super) fn fingerprint(layout: &Layout, bounds: &ScanBounds, reverse: bool) -> u32 {
-    let mut out = Vec::new();
+    let mut out = Vec::with_capacity(FINGERPRINTED_BYTES_USUAL);
     out.put_u32(layout.table.0);
     out.put_u8(u8::from(layout.partitioning == Partitioning::Hash));
     out.put_u8(u8::from(reverse));

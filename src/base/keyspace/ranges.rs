@@ -105,9 +105,8 @@ impl SlotRange {
 
     /// The encoded keys of a hash table in these slots, with the bounds that its shards would have.
     pub fn keys(self, layout: &Layout) -> KeyRange {
-        let (start, end) = layout.table_range();
-        let start = if self.first == 0 { start } else { layout.slot_start(Slot(self.first)) };
-        let end = self.last.checked_add(1).map_or(end, |next| layout.slot_start(Slot(next)));
+        let start = if self.first == 0 { layout.table_range().0 } else { layout.slot_start(Slot(self.first)) };
+        let end = self.last.checked_add(1).map_or_else(|| layout.table_range().1, |next| layout.slot_start(Slot(next)));
         KeyRange { start, end }
     }
 

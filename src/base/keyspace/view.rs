@@ -21,6 +21,10 @@ use crate::types::{
 /// Converts the text in a request to a stored tag. A text that can be a tag stays as it is, except that its escapes are
 /// normalized. Any other text is encoded.
 fn tag_named(text: &[u8]) -> Cow<'_, [u8]> {
+    if !text.iter().copied().any(needs_percent) {
+        return Cow::Borrowed(text);
+    }
+
     // Bytes that occur in tags: those that encoding does not change, and `%`.
     let plain = |byte: &u8| !needs_percent(*byte) || *byte == b'%';
     let value = percent_decoded(text).filter(|_| text.iter().all(plain));
@@ -55,7 +59,10 @@ pub fn bounds_of_view(bounds: &ScanBounds) -> ScanBounds {
     match bounds {
         ScanBounds::All | ScanBounds::Stored | ScanBounds::Lookup(_) => bounds.clone(),
         ScanBounds::Filtered(_) => bounds_of_view(bounds.unfiltered()).filter(bounds.tests().to_vec()),
-        ScanBounds::Tag(tag) => ScanBounds::Tag(Bytes::copy_from_slice(&tag_named(tag))),
+        ScanBounds::Tag(tag) => match tag_named(tag) {
+            Cow::Borrowed(_) => bounds.clone(),
+            Cow::Owned(stored) => ScanBounds::Tag(stored.into()),
+        },
         ScanBounds::Prefix(prefix) => ScanBounds::Prefix(key_of_view(prefix)),
         ScanBounds::Range(from, to) => ScanBounds::Range(from.as_ref().map(key_of_view), to.as_ref().map(key_of_view)),
     }

@@ -233,13 +233,14 @@ impl MappedTable {
 
     /// The shard in which a page of a scan starts.
     fn first_of(&self, scan: &ScanRequest) -> Result<&Arc<ShardDescriptor>> {
-        let (start, end) = self.layout.table_range();
+        let start = || self.layout.table_range().0;
+        let end = || self.layout.table_range().1;
         let ScanRequest { bounds, reverse, cursor, .. } = scan;
         let bounds = bounds.unfiltered();
         if let ScanBounds::Lookup(_) = bounds {
             // All rows of a partition lie in one shard.
             let scanned = self.layout.scan_range(&scanned_in_view(bounds))?;
-            return Ok(self.shards.locate(scanned.ranges.first().map_or(&start, |range| &range.0)));
+            return Ok(self.shards.locate(&scanned.ranges.into_iter().next().map_or_else(start, |range| range.0)));
         }
 
         let position = match cursor {
@@ -248,20 +249,20 @@ impl MappedTable {
             None => {
                 let scanned = self.layout.scan_range(bounds)?;
                 if *reverse {
-                    scanned.ranges.last().map(|range| range.1.clone())
+                    scanned.ranges.into_iter().next_back().map(|range| range.1)
                 } else {
-                    scanned.ranges.first().map(|range| range.0.clone())
+                    scanned.ranges.into_iter().next().map(|range| range.0)
                 }
             }
         };
 
         let first = if *reverse {
             // A descending page starts with the last key before its position.
-            self.shards.overlapping(&start, &position.unwrap_or(end)).next_back()
+            self.shards.overlapping(&start(), &position.unwrap_or_else(end)).next_back()
         } else {
-            Some(self.shards.locate(&position.unwrap_or(start)))
+            Some(self.shards.locate(&position.unwrap_or_else(start)))
         };
-        Ok(first.unwrap_or_else(|| self.shards.locate(&self.layout.table_range().0)))
+        Ok(first.unwrap_or_else(|| self.shards.locate(&start())))
     }
 }
 

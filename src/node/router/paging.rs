@@ -247,8 +247,9 @@ impl UnreadRanges {
                 continue;
             };
 
-            let start = start.max(Bytes::copy_from_slice(&descriptor.start));
-            let end = end.min(Bytes::copy_from_slice(&descriptor.end));
+            let start =
+                if start[..] < descriptor.start[..] { Bytes::copy_from_slice(&descriptor.start) } else { start };
+            let end = if end[..] > descriptor.end[..] { Bytes::copy_from_slice(&descriptor.end) } else { end };
             assert!(start < end, "a scan selected {}, which owns no part of its range", descriptor.id);
             return Some((descriptor.id, start, end));
         }
