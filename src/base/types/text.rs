@@ -4,10 +4,13 @@
 /// Encodes bytes as readable ASCII. `%`, `{`, `}`, `/`, blanks, control characters and non-ASCII bytes become `%XX`. So
 /// the result contains neither braces, which would mark a tag, nor the separator `/`.
 pub fn percent_encoded(bytes: &[u8]) -> String {
-    let mut out = String::with_capacity(bytes.len());
+    let digit = |value: u8| char::from(b"0123456789ABCDEF"[usize::from(value)]);
+    let replaced = bytes.iter().filter(|&&byte| needs_percent(byte)).count();
+
+    let mut out = String::with_capacity(bytes.len() + 2 * replaced);
     for &byte in bytes {
         match needs_percent(byte) {
-            true => out.push_str(&format!("%{byte:02X}")),
+            true => out.extend(['%', digit(byte >> 4), digit(byte & 0xF)]),
             false => out.push(char::from(byte)),
         }
     }

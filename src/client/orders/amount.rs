@@ -15,6 +15,9 @@ use trivet_base::types::{Error, Result};
 /// overflows.
 pub(super) const WHOLE_DIGITS_MAX: usize = 12;
 
+/// Maximum length of a printed amount: the digits of any `u64`, and the decimal point.
+const PRINTED_BYTES_MAX: usize = 21;
+
 /// A non-negative amount.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Amount {
@@ -69,17 +72,37 @@ impl Amount {
         let hundredths = number(places) * if places.len() == 1 { 10 } else { 1 };
         Ok(Amount { hundredths: number(whole) * 100 + hundredths })
     }
+
+    /// Writes the amount with two decimal places to the end of `buffer`, and returns that text.
+    fn print(self, buffer: &mut [u8; PRINTED_BYTES_MAX]) -> &str {
+        let point = PRINTED_BYTES_MAX - ".00".len();
+        let mut start = PRINTED_BYTES_MAX;
+        let mut rest = self.hundredths;
+        while rest > 0 || start >= point {
+            start -= 1;
+            if start == point {
+                buffer[start] = b'.';
+            } else {
+                buffer[start] = b'0' + (rest % 10) as u8;
+                rest /= 10;
+            }
+        }
+        std::str::from_utf8(&buffer[start..]).expect("digits are ASCII")
+    }
 }
 
 impl fmt::Display for Amount {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}.{:02}", self.hundredths / 100, self.hundredths % 100)
+        let mut buffer = [0; PRINTED_BYTES_MAX];
+        f.write_str(self.print(&mut buffer))
     }
 }
 
 impl Serialize for Amount {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        RawValue::from_string(self.to_string()).map_err(S::Error::custom)?.serialize(serializer)
+        let mut buffer = [0; PRINTED_BYTES_MAX];
+        let number: &RawValue = serde_json::from_str(self.print(&mut buffer)).map_err(S::Error::custom)?;
+        number.serialize(serializer)
     }
 }
 
@@ -138,6 +161,8 @@ mod tests {
         fn amounts_keep_their_exact_value_in_json(hundredths in 0_u64..100_000_000_000_000) {
             let amount = Amount::of_hundredths(hundredths).expect("in bounds");
             let text = serde_json::to_string(&amount).expect("written");
+            let expected = format!("{}.{:02}", hundredths / 100, hundredths % 100);
+            prop_assert_eq!(&text, &expected);
             prop_assert_eq!(&text, &amount.to_string());
             prop_assert_eq!(serde_json::from_str::<Amount>(&text).expect("read"), amount);
         }

@@ -135,17 +135,19 @@ impl Reservation {
     /// The transaction that writes this row, its order and, under the key `claim`, row 1. No fence needs a condition, because
     /// the order id is new.
     pub(super) fn transaction(&self, order: &Order, claim: Option<Bytes>) -> Result<Transaction> {
-        let mut rows = vec![
+        let rows = [
             (ORDER_KEYS, keys::reservation(&self.submission.business_key), document::encode(self)?, None),
             (ORDERS, keys::order(&self.order_id), document::encode(order)?, None),
         ];
-        if let Some(claim) = claim {
-            let ttl_ms = Some(CLAIM_TTL.as_millis() as u64);
-            rows.push((ORDER_KEYS, claim, document::encode(&self.submission)?, ttl_ms));
-        }
+        let claim_row = match claim {
+            Some(key) => {
+                Some((ORDER_KEYS, key, document::encode(&self.submission)?, Some(CLAIM_TTL.as_millis() as u64)))
+            }
+            None => None,
+        };
 
         let mut transaction = Transaction::default();
-        for (table, key, value, ttl_ms) in rows {
+        for (table, key, value, ttl_ms) in rows.into_iter().chain(claim_row) {
             transaction = transaction.when(table, key.clone(), Test::Absent);
             transaction = transaction.then(table, key, Action::Put { value, ttl_ms });
         }
@@ -229,13 +231,24 @@ impl Orders {
             return Ok(answer);
         }
 
+        // Boxed, so that this rare path does not enlarge the future of every submission.
+        Box::pin(orders.create_row_by_row(new, reservation, request)).await
+    }
+
+    /// Makes the three conditional writes. `request` identifies the last one.
+    async fn create_row_by_row(
+        &self,
+        new: &NewOrder,
+        reservation: Reservation,
+        request: RequestId,
+    ) -> Result<Answer<Created>> {
         // Row 2 decides. An error after it must not claim that the call had no effect, so `unfinished` converts it.
-        orders.claim(new).await.map_err(setup_hint)?;
-        let (reservation, fresh) = orders.reserve(reservation).await.map_err(setup_hint)?;
+        self.claim(new).await.map_err(setup_hint)?;
+        let (reservation, fresh) = self.reserve(reservation).await.map_err(setup_hint)?;
         let duplicate = !reservation.is_of_request(&new.request_id, self.id_owner.as_deref());
         let to_answer =
             |answer: Answer<Found>| Answer { header: answer.header, body: Created { found: answer.body, duplicate } };
-        orders.finish(&reservation, fresh, request).await.map(to_answer).map_err(|error| unfinished(setup_hint(error)))
+        self.finish(&reservation, fresh, request).await.map(to_answer).map_err(|error| unfinished(setup_hint(error)))
     }
 
     /// Row 2 for a new order.

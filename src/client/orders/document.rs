@@ -33,6 +33,8 @@ pub const REFUNDS_MAX: usize = 16;
 /// How far in the future `created_ms` may be. Lists are sorted by it, newest first, so an order from the far future
 /// would stay on top.
 const CREATED_AHEAD_MAX_MS: u64 = 86_400_000;
+/// The memory that is reserved for a new row. It holds an order with a few items.
+const ROW_BYTES_USUAL: usize = 512;
 
 /// One item of an order. Its own fields are in those of the order: see [`OwnFields::of_item`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -193,7 +195,7 @@ impl NewOrder {
             return Err(Error::invalid(text));
         }
         for (item, number) in submission.items.iter().zip(1..) {
-            keys::check_text(&format!("the product id of item {number}"), &item.product_id, ID_BYTES_MAX)?;
+            keys::check_text(format_args!("the product id of item {number}"), &item.product_id, ID_BYTES_MAX)?;
             if !(1..=QUANTITY_MAX).contains(&item.quantity) {
                 let text =
                     format!("item {number} has a quantity of {}: it must be from 1 to {QUANTITY_MAX}", item.quantity);
@@ -332,7 +334,8 @@ pub(super) fn rewritten(stored: &[u8], before: &Order, after: &Order, request_ow
 
 /// Encodes a row as JSON.
 pub fn encode(row: &impl Serialize) -> Result<Bytes> {
-    let text = serde_json::to_vec(row).map_err(|_| Error::internal("a document cannot be encoded as JSON"))?;
+    let mut text: Vec<u8> = Vec::with_capacity(ROW_BYTES_USUAL);
+    serde_json::to_writer(&mut text, row).map_err(|_| Error::internal("a document cannot be encoded as JSON"))?;
     Ok(text.into())
 }
 

@@ -10,6 +10,8 @@
 //! Generated ids end in four digits that choose their slot, so that the rows of one call can share a Raft group. Only
 //! speed depends on that: imported orders and those of released clients have ids in any slot.
 
+use std::fmt::Display;
+
 use bytes::Bytes;
 use trivet_base::keyspace::{ID_DIGITS, ending_in_slot, slot, slot_of_partition};
 use trivet_base::runtime::random_u64;
@@ -73,7 +75,7 @@ pub fn check_order_id(id: &str) -> Result<()> {
 }
 
 /// Rejects a text that is empty or too long.
-pub fn check_text(what: &str, text: &str, bytes_max: usize) -> Result<()> {
+pub fn check_text(what: impl Display, text: &str, bytes_max: usize) -> Result<()> {
     if text.is_empty() {
         return Err(Error::invalid(format!("{what} is missing")));
     }
@@ -81,7 +83,7 @@ pub fn check_text(what: &str, text: &str, bytes_max: usize) -> Result<()> {
 }
 
 /// Rejects a text that is too long.
-pub fn check_length(what: &str, text: &str, bytes_max: usize) -> Result<()> {
+pub fn check_length(what: impl Display, text: &str, bytes_max: usize) -> Result<()> {
     if text.len() > bytes_max {
         return Err(Error::invalid(format!("{what} has {} bytes; at most {bytes_max} are allowed", text.len())));
     }
@@ -100,12 +102,12 @@ pub fn view_row(id: &str) -> Bytes {
 
 /// The key of the row that reserves a business key.
 pub fn reservation(business_key: &str) -> Bytes {
-    format!("key/{}", percent_encoded(business_key.as_bytes())).into()
+    ["key/", percent_encoded(business_key.as_bytes()).as_str()].concat().into()
 }
 
 /// The key of the row that stores the submission made under a request id.
 pub fn claim(request_id: &str) -> Bytes {
-    format!("request/{}", percent_encoded(request_id.as_bytes())).into()
+    ["request/", percent_encoded(request_id.as_bytes()).as_str()].concat().into()
 }
 
 /// Like [`claim`], for a request id that belongs to one caller.
@@ -125,7 +127,7 @@ pub fn fence(order_id: &str) -> Bytes {
 
 /// The key of the row that lists what a checkout has taken. It lies in the shard of the order.
 pub fn taken(order_id: &str) -> Bytes {
-    format!("{{{order_id}}}/taken").into()
+    ["{", order_id, "}/taken"].concat().into()
 }
 
 /// Whether a row of the table `orders` is no order: a fence, what a checkout has taken, or a setting of the shop.

@@ -82,7 +82,8 @@ impl Client {
 
         let mut client = self.clone();
         client.origin.last_node = Some(Arc::new(AtomicU64::new(NO_NODE)));
-        client.attempt_until_settled(transaction, jobs, deadline).await
+        // Boxed, so that the future of a transaction without jobs stays small.
+        Box::pin(client.attempt_until_settled(transaction, jobs, deadline)).await
     }
 
     async fn attempt_until_settled(
