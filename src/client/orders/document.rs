@@ -8,10 +8,11 @@
 //! A document may have further fields, also within its items and steps. A step keeps them as they are written
 //! ([`rewritten`]).
 
+use std::borrow::Cow;
 use std::fmt;
 
 use bytes::Bytes;
-use serde::de::{DeserializeOwned, MapAccess, Visitor};
+use serde::de::{MapAccess, Visitor};
 use serde::ser::{Error as _, SerializeMap};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::value::{RawValue, to_raw_value};
@@ -35,6 +36,8 @@ pub const REFUNDS_MAX: usize = 16;
 const CREATED_AHEAD_MAX_MS: u64 = 86_400_000;
 /// The memory that is reserved for a new row. It holds an order with a few items.
 const ROW_BYTES_USUAL: usize = 512;
+/// Number of fields for which a document reserves memory at once.
+const FIELDS_USUAL: usize = 16;
 
 /// One item of an order. Its own fields are in those of the order: see [`OwnFields::of_item`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -247,43 +250,48 @@ pub(super) fn check_request(request_id: &str, who: &str, note: &str) -> Result<(
 }
 
 /// The fields of a JSON object in their order, with their values as text. So numbers keep all their digits.
-struct RawFields(Vec<(String, Box<RawValue>)>);
+struct RawFields<'a>(Vec<(FieldName<'a>, Cow<'a, RawValue>)>);
 
-impl RawFields {
+/// The name of a field. It is copied only if it contains an escape sequence.
+#[derive(Serialize, Deserialize)]
+#[serde(transparent)]
+struct FieldName<'a>(#[serde(borrow)] Cow<'a, str>);
+
+impl RawFields<'_> {
     fn get(&self, name: &str) -> Option<&RawValue> {
-        self.0.iter().find(|(field, _)| field == name).map(|(_, value)| &**value)
+        self.0.iter().find(|(field, _)| field.0 == name).map(|(_, value)| &**value)
     }
 
-    fn set(&mut self, name: &str, value: Box<RawValue>) {
-        match self.0.iter_mut().find(|(field, _)| field == name) {
-            Some((_, old)) => *old = value,
-            None => self.0.push((name.to_owned(), value)),
+    fn set(&mut self, name: &'static str, value: Box<RawValue>) {
+        match self.0.iter_mut().find(|(field, _)| field.0 == name) {
+            Some((_, old)) => *old = Cow::Owned(value),
+            None => self.0.push((FieldName(Cow::Borrowed(name)), Cow::Owned(value))),
         }
     }
 }
 
-impl Serialize for RawFields {
+impl Serialize for RawFields<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_map(self.0.iter().map(|(name, value)| (name, value)))
     }
 }
 
-impl<'de> Deserialize<'de> for RawFields {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<RawFields, D::Error> {
-        deserializer.deserialize_map(RawFields(Vec::new()))
+impl<'de> Deserialize<'de> for RawFields<'de> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<RawFields<'de>, D::Error> {
+        deserializer.deserialize_map(RawFields(Vec::with_capacity(FIELDS_USUAL)))
     }
 }
 
-impl<'de> Visitor<'de> for RawFields {
-    type Value = RawFields;
+impl<'de> Visitor<'de> for RawFields<'de> {
+    type Value = RawFields<'de>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("a JSON object")
     }
 
-    fn visit_map<A: MapAccess<'de>>(mut self, mut entries: A) -> Result<RawFields, A::Error> {
-        while let Some(field) = entries.next_entry()? {
-            self.0.push(field);
+    fn visit_map<A: MapAccess<'de>>(mut self, mut entries: A) -> Result<RawFields<'de>, A::Error> {
+        while let Some((name, value)) = entries.next_entry::<FieldName<'de>, &'de RawValue>()? {
+            self.0.push((name, Cow::Borrowed(value)));
         }
         Ok(self)
     }
@@ -314,20 +322,24 @@ pub(super) fn rewritten(stored: &[u8], before: &Order, after: &Order, request_ow
     let mut fields: RawFields = decode(ORDERS, stored)?;
 
     if let Some(step) = after.trace.get(before.trace.len()) {
-        let mut trace: Vec<Box<RawValue>> = decode(ORDERS, fields.get("trace").map_or("[]", RawValue::get).as_bytes())?;
-        trace.push(raw(&StoredStep { step, request_owner })?);
+        let added = raw(&StoredStep { step, request_owner })?;
+        let mut steps: Vec<&RawValue> = decode(ORDERS, fields.get("trace").map_or("[]", RawValue::get).as_bytes())?;
+        steps.push(&added);
+        let trace = raw(&steps)?;
+
         fields.set("status", raw(&step.to)?);
         fields.set("updated_ms", raw(&step.at_ms)?);
-        fields.set("trace", raw(&trace)?);
+        fields.set("trace", trace);
     }
     if after.amount != before.amount {
         fields.set("amount", raw(&after.amount)?);
     }
 
     let is_changed = |name: &str| before.fields.get(name) != after.fields.get(name);
-    fields.0.retain(|(name, _)| !is_changed(name));
+    fields.0.retain(|(name, _)| !is_changed(&name.0));
     for (name, value) in after.fields.iter().filter(|(name, _)| is_changed(name)) {
-        fields.0.push((name.to_owned(), decode(ORDERS, value.as_bytes())?));
+        let value: &RawValue = decode(ORDERS, value.as_bytes())?;
+        fields.0.push((FieldName(Cow::Borrowed(name)), Cow::Borrowed(value)));
     }
     encode(&fields)
 }
@@ -341,8 +353,14 @@ pub fn encode(row: &impl Serialize) -> Result<Bytes> {
 
 /// Decodes a row of `table` from JSON. Users can write to the table, so a row may be anything. The error gives the
 /// position of the problem but none of the content.
-pub fn decode<T: DeserializeOwned>(table: &str, text: &[u8]) -> Result<T> {
-    serde_json::from_slice(text).map_err(|error| {
+pub fn decode<'a, T: Deserialize<'a>>(table: &str, text: &'a [u8]) -> Result<T> {
+    // One check of the whole row is faster than one for each of its texts. Only the parser reports a position.
+    let decoded: serde_json::Result<T> = match std::str::from_utf8(text) {
+        Ok(checked) => serde_json::from_str(checked),
+        Err(_) => serde_json::from_slice(text),
+    };
+
+    decoded.map_err(|error| {
         let text = format!(
             "a row of table {table} is not a valid document (line {}, column {}): repair or remove the row",
             error.line(),
@@ -395,6 +413,20 @@ mod tests {
         assert_eq!(decode::<Order>("orders", &text), Ok(order()));
         let wrong = decode::<Order>("orders", br#"{"order_id":"secret""#).expect_err("cut off");
         assert!(wrong.message.contains("table orders") && !wrong.message.contains("secret"), "{wrong}");
+    }
+
+    #[test]
+    fn a_step_borrows_the_other_fields_and_keeps_their_values_as_written() {
+        let stored: &[u8] = br#"{"a": [1.50, 2], "st\u0061tus":"awaiting_payment", "trace":[ {"b": 1} ]}"#;
+        let fields: RawFields = decode(ORDERS, stored).expect("an object");
+        assert!(matches!(fields.0[0], (FieldName(Cow::Borrowed("a")), Cow::Borrowed(_))));
+
+        let paid = order().moved(&request(Status::Paid), 2_000).expect("allowed");
+        let expected = concat!(
+            r#"{"a":[1.50, 2],"status":"paid","trace":[{"b": 1},"#,
+            r#"{"from":"awaiting_payment","to":"paid","at_ms":2000,"who":"shop","request_id":"r"}],"updated_ms":2000}"#
+        );
+        assert_eq!(rewritten(stored, &order(), &paid, None).expect("rewritten"), expected);
     }
 
     #[test]

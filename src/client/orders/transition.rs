@@ -220,7 +220,8 @@ impl Orders {
                 None => true,
                 // The key of its claim names the owner of a submission.
                 Some(_) if step.from.is_none() => {
-                    self.table(ORDER_KEYS).get(self.claim_key(request_id)).await?.body.is_some()
+                    let claims = self.table(ORDER_KEYS);
+                    Box::pin(claims.get(self.claim_key(request_id))).await?.body.is_some()
                 }
                 Some(own) => {
                     document::request_owners(stored)?.into_iter().nth(at).flatten().is_none_or(|owner| owner == own)
@@ -247,7 +248,7 @@ impl Orders {
 
         // The stock lies in other tables, so only its return needs a transaction.
         if step.is_some_and(|step| step.to == Status::Cancelled)
-            && let Some(taken) = self.taken(id).await?
+            && let Some(taken) = Box::pin(self.taken(id)).await?
         {
             let transaction = Transaction::default().when(ORDERS, key.clone(), test).then(ORDERS, key, action);
             return self.commit(returns::returning(transaction, id, &taken)?, &[]).await.map_err(checkout_hint);
