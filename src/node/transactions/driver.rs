@@ -106,10 +106,9 @@ impl Transactions {
         };
 
         self.count_attempt(first.table, &whole.write, others.len());
-        let count = |path: &'static str| ::metrics::counter!(metrics::TRANSACTIONS, "path" => path).increment(1);
         if others.is_empty() {
             let served = shard.commit(&mut Command { epoch: first.epoch, ..whole.clone() }, deadline).await?;
-            count("shard");
+            self.paths.shard.increment(1);
             return Ok(served.body);
         }
 
@@ -130,10 +129,13 @@ impl Transactions {
             let others = guests.iter().map(|guest| guest.id()).collect();
             let now = self.member.clock().stamp();
             let step = Some(Box::new(TransactionStep::Joint { others, now }));
-            return shard.transact(Command { step, ..whole.clone() }, deadline).await.inspect(|_| count("carrier"));
+            return shard
+                .transact(Command { step, ..whole.clone() }, deadline)
+                .await
+                .inspect(|_| self.paths.carrier.increment(1));
         }
 
-        self.in_two_phases(shard, whole, shards, deadline).await.inspect(|_| count("phases"))
+        self.in_two_phases(shard, whole, shards, deadline).await.inspect(|_| self.paths.phases.increment(1))
     }
 
     /// The local replicas of the other shards, if they are all guests of the same carrier as `shard`.

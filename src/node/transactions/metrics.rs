@@ -7,6 +7,20 @@ pub const CONFLICTS: &str = "trivet_transaction_conflicts_total";
 /// Counter: attempts that a shard has ended in place of their coordinator.
 pub const RESOLVED: &str = "trivet_transactions_resolved_total";
 
+/// The counters of [`TRANSACTIONS`]. A look-up for each transaction would allocate and hash its label.
+pub(super) struct PathCounters {
+    pub(super) shard: metrics::Counter,
+    pub(super) carrier: metrics::Counter,
+    pub(super) phases: metrics::Counter,
+}
+
+impl PathCounters {
+    pub(super) fn look_up() -> PathCounters {
+        let of = |path: &'static str| metrics::counter!(TRANSACTIONS, "path" => path);
+        PathCounters { shard: of("shard"), carrier: of("carrier"), phases: of("phases") }
+    }
+}
+
 /// Registers the help texts.
 pub fn describe() {
     metrics::describe_counter!(
@@ -14,9 +28,7 @@ pub fn describe() {
         "Transactions that this node has coordinated: within one shard (shard), in one entry of a carrier (carrier), or \
          in two phases (phases)"
     );
-    for path in ["shard", "carrier", "phases"] {
-        metrics::counter!(TRANSACTIONS, "path" => path).increment(0);
-    }
+    PathCounters::look_up();
     metrics::describe_counter!(
         CONFLICTS,
         "Attempts of transactions that met a lock or took too long, and were repeated"

@@ -40,6 +40,7 @@ pub struct Transactions {
     stuck: Mutex<Option<String>>,
     partners: Mutex<partners::Partners>,
     calls: Mutex<call_counts::CallCounter>,
+    paths: metrics::PathCounters,
 }
 
 impl Transactions {
@@ -53,6 +54,7 @@ impl Transactions {
             stuck: Mutex::default(),
             partners: Mutex::default(),
             calls: Mutex::default(),
+            paths: metrics::PathCounters::look_up(),
         })
     }
 
