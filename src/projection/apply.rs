@@ -44,7 +44,7 @@ pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Optio
             RowChange::Put { value, .. } => rows.set(effect.key(), Some(value.clone())),
             RowChange::Delete { .. } => rows.set(effect.key(), None),
             RowChange::Group { label, told: values, count, sums } => {
-                let totals_key = key::under(&effect.tag, &key::totals());
+                let totals_key = effect.totals_key();
                 let mut totals = rows.get(&totals_key)?.and_then(|stored| GroupTotals::parse(&stored, sums.len()));
                 let totals =
                     totals.get_or_insert_with(|| GroupTotals { count: 0, sums: vec![Decimal::default(); sums.len()] });

@@ -293,6 +293,12 @@ impl Effect {
         }
     }
 
+    /// The key of the hidden row that holds the totals of the effect's tag, if that tag is a group.
+    #[doc(hidden)]
+    pub fn totals_key(&self) -> Bytes {
+        key::under(&self.tag, &key::totals())
+    }
+
     /// Whether applying the effect searches the members of its tag.
     pub fn reads_members(&self) -> bool {
         match &self.change {

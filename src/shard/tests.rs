@@ -1,5 +1,6 @@
 //! Tests the promises of the state machine, on the in-memory engine.
 
+mod cold_keys;
 pub(crate) mod heap;
 mod work;
 

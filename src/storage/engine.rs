@@ -127,7 +127,14 @@ pub trait Reader: Send + Sync + 'static {
     /// call sees the writes that have returned before it. Drop the function soon, because it can keep old files.
     #[doc(hidden)]
     fn seeker(&self) -> Seeker<'_> {
-        Box::new(|key, at| mvcc::from_disk(self.first_version(key, &version::key(key, at), Tier::Disk)?))
+        let mut seek = self.seeker_in(Tier::Disk);
+        Box::new(move |key, at| mvcc::from_disk(seek(key, at)?))
+    }
+
+    /// Like [`Reader::seeker`], for any tier. The function returns what [`Reader::first_version`] does.
+    #[doc(hidden)]
+    fn seeker_in(&self, tier: Tier) -> TierSeeker<'_> {
+        Box::new(move |key, at| self.first_version(key, &version::key(key, at), tier))
     }
 
     /// A cursor over the keys of `[start, end)` in total order, not positioned yet. It sees the state at its creation.
@@ -158,6 +165,9 @@ pub trait Reader: Send + Sync + 'static {
 
 /// Finds the newest version of an encoded key at or before a timestamp.
 pub type Seeker<'a> = Box<dyn FnMut(&[u8], Timestamp) -> Result<Option<Version>> + Send + 'a>;
+
+/// Like [`Seeker`], in one tier. It finds the version's data key and stored value.
+pub type TierSeeker<'a> = Box<dyn FnMut(&[u8], Timestamp) -> Result<Lookup<(Bytes, Bytes)>> + Send + 'a>;
 
 /// Iterates over a range of keys. `entry` returns `None` outside of the range and after an error; `status` returns the
 /// error.

@@ -33,7 +33,7 @@
 //! Raft submits the entry to the [`LogWriter`], one thread that serves all groups. The thread takes everything queued,
 //! writes it as one batch, publishes the written index ([`Written`]), syncs once and completes the operations. As soon
 //! as the entry is *written*, even if it is not durable yet, the state machine may apply it. The state machine looks up
-//! current versions by [`mvcc::newest`], and writes the effects as one batch without a sync of its own.
+//! current versions through [`prefetch`], and writes the effects as one batch without a sync of its own.
 //!
 //! A read of one key is one seek, and bloom filters skip the files without the key. The async thread first looks only
 //! in memory and in the block cache ([`Tier::Cache`]). If these cannot answer, the key joins a batch for a thread that
@@ -56,6 +56,7 @@
 pub mod budget;
 pub mod changes;
 mod delays;
+mod device;
 mod engine;
 mod error;
 mod filter;
@@ -69,6 +70,7 @@ pub mod misses;
 pub mod mvcc;
 mod pace;
 pub mod pairs;
+pub mod prefetch;
 mod rocks;
 mod spill;
 mod survey;
@@ -82,7 +84,9 @@ mod tests;
 /// operator.
 pub const STORE: &str = "store";
 
-pub use engine::{Batch, Cursor, Engine, Family, Lookup, Mutation, Ranges, Reader, Seeker, TableWriter, Tier, joined};
+pub use engine::{
+    Batch, Cursor, Engine, Family, Lookup, Mutation, Ranges, Reader, Seeker, TableWriter, Tier, TierSeeker, joined,
+};
 pub use error::{Error, FatalHook, Result, abort_on_fatal};
 pub use horizons::{Horizon, Horizons, Span, Spans};
 pub use log_queue::{Done, LogChange, LogOp};

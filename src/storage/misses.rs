@@ -17,6 +17,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use trivet_base::runtime::{Clock, Pool, spawn, yield_now};
 use trivet_base::types::Timestamp;
 
+use super::device::Device;
 use super::mvcc::Version;
 use super::{Engine, Result};
 
@@ -57,6 +58,8 @@ pub struct Misses {
     /// Estimated time to read a key.
     key_ns: AtomicU64,
     clock: Clock,
+    /// Runs the reads of the state machines.
+    pub(crate) device: Arc<Device>,
 }
 
 /// Reads the newest versions at or before `at` of the first of these encoded keys, on a thread that may wait for the
@@ -93,7 +96,13 @@ fn read_batch(
 impl Misses {
     pub(crate) fn new() -> Arc<Misses> {
         let places = Arc::new(Semaphore::new(WAITING_MAX));
-        Arc::new(Misses { newest: Mutex::default(), places, key_ns: AtomicU64::new(0), clock: Clock::system() })
+        Arc::new(Misses {
+            newest: Mutex::default(),
+            places,
+            key_ns: AtomicU64::new(0),
+            clock: Clock::system(),
+            device: Device::new(),
+        })
     }
 
     async fn read(self: &Arc<Self>, engine: &Arc<dyn Engine>, key: &Bytes, at: Timestamp) -> Option<ReadResult> {

@@ -38,7 +38,7 @@ const RELEASED_FIELDS: &[(&str, &str)] = &[
     ("patience", "src/wire/pipeline src/server/service/pipeline src/client/channel/fake tests/fuzz/"),
     ("standing", "src/ tests/ jepsen/"),
     ("stood upkeep", "src/shard/"),
-    ("told", "src/projection/"),
+    ("told", "src/projection/ src/shard/tests/cold_keys"),
     ("unasked", "src/"),
     ("unfit unfit_samples unfit_until_rebuilt", "src/ tests/ jepsen/"),
 ];

@@ -19,6 +19,7 @@ use trivet_storage::{self as storage, Batch, Engine, Family, Mutation};
 
 use crate::applying::ledger::{ApplyBatch, Ledger};
 use crate::applying::outcomes::{RECENT_OUTCOMES_MAX, RecentOutcomes};
+use crate::applying::read_plan::planned_reads;
 use crate::applying::scratch::{Scratch, run_step};
 use crate::carrier::Guests;
 use crate::metrics;
@@ -84,13 +85,14 @@ impl ShardMachine {
         end: BatchEnd,
     ) -> storage::Result<Vec<Outcomes>> {
         let engine = &*self.engine;
+        let planner = |missed: &[u8]| planned_reads(entries, missed);
         // The lock keeps the memory budget from evicting an outcome before it is stored.
         let mut recent = self.recent.lock();
         let mut work = ApplyBatch {
             engine,
             home: &self.home,
             recent: &mut recent,
-            scratch: Scratch::new(engine),
+            scratch: Scratch::prefetching(&self.engine, &planner),
             batch: Batch::new(),
             events: Vec::new(),
             late: Batch::new(),

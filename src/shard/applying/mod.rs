@@ -2,7 +2,8 @@
 //!
 //! `machine` turns entries into one storage batch. It passes each entry to the `ledger` of its shard, which admits the
 //! commands and stores their effects. `evaluate` computes these effects, and reads the keys through `scratch`.
-//! `work_limits` bounds the stored values that a command, an entry and a batch work on.
+//! `work_limits` bounds the stored values that a command, an entry and a batch work on. `read_plan` lists the keys that
+//! storage fetches in parallel when a batch meets a cold one.
 //!
 //! The other files decide whether a request may take effect:
 //! - `outcomes` finds the first outcome of a repeated request.
@@ -16,6 +17,7 @@ pub mod fence;
 pub mod ledger;
 pub mod machine;
 pub mod outcomes;
+pub mod read_plan;
 pub mod redating;
 pub mod scratch;
 pub mod work_limits;

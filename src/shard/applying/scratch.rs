@@ -1,21 +1,21 @@
 //! The state that the commands of one storage batch see: their own versions on top of the stored ones.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use bytes::Bytes;
 use trivet_base::runtime::block_in_place;
 use trivet_base::types::Timestamp;
 use trivet_storage::mvcc::Version;
-use trivet_storage::{self as storage, Reader, Seeker, Spill, mvcc};
+use trivet_storage::prefetch::{BatchReader, ReadPlanner};
+use trivet_storage::{self as storage, Engine, Reader, Spill, mvcc};
 
 use crate::applying::work_limits::BATCH_WORK_BYTES_MAX;
 
 /// The state as the commands of one batch see it: versions written by earlier commands of the batch, on top of the
 /// stored ones.
 pub struct Scratch<'a> {
-    reader: &'a dyn Reader,
-    /// Created by the first lookup.
-    seeker: Option<Seeker<'a>>,
+    reader: BatchReader<'a>,
     /// Versions that the batch has written and that are not in `found` yet. The most common writes are unconditional
     /// and need no lookup, so most batches never fill `found`.
     written: Vec<(Bytes, Version)>,
@@ -45,13 +45,17 @@ impl<'a> Scratch<'a> {
     /// Creates a `Scratch` for a new batch. It contains only the stored versions.
     pub fn new(reader: &'a dyn Reader) -> Scratch<'a> {
         Scratch {
-            reader,
-            seeker: None,
+            reader: BatchReader::new(reader),
             written: Vec::new(),
             found: BTreeMap::new(),
             spill: Spill::new(reader),
             read_bytes: 0,
         }
+    }
+
+    /// Like [`Scratch::new`]. If a read must wait for the disk, the batch's other reads are fetched in parallel.
+    pub fn prefetching(engine: &'a Arc<dyn Engine>, planner: ReadPlanner<'a>) -> Scratch<'a> {
+        Scratch { reader: BatchReader::prefetching(engine, planner), ..Scratch::new(&**engine) }
     }
 
     /// Whether the batch has done so much work that it must take no further entry.
@@ -86,8 +90,7 @@ impl<'a> Scratch<'a> {
             return Ok(Some(version.clone()).filter(|version| !is_settled(version, horizon)));
         }
 
-        let seek = self.seeker.get_or_insert_with(|| self.reader.seeker());
-        Ok(seek(key, at)?.filter(|version| !is_settled(version, horizon)))
+        Ok(self.reader.newest(key, at)?.filter(|version| !is_settled(version, horizon)))
     }
 }
 
@@ -116,7 +119,8 @@ impl Scratch<'_> {
             return Ok(None);
         }
 
-        let page = mvcc::scan_ascending(self.reader, start, end, Timestamp::MAX, 0, limits)?;
+        let reverse = false;
+        let page = self.reader.page(start, end, reverse, limits)?;
         if page.next.is_some() {
             return Ok(None);
         }
@@ -141,7 +145,8 @@ impl Scratch<'_> {
         let mut from = Some(start.clone());
         while let Some(start) = from.filter(|_| keys.len() < rows_max) {
             let limits = mvcc::ScanLimits { rows_max, bytes_max: KEYS_PAGE_BYTES, count_only: false };
-            let page = mvcc::scan_ascending(self.reader, &start, end, Timestamp::MAX, 0, limits)?;
+            let reverse = false;
+            let page = self.reader.page(&start, end, reverse, limits)?;
             let known = page.rows.into_iter().map(|(key, _)| key).filter(|key| !self.found.contains_key(key));
             keys.extend(known.take(rows_max - keys.len()));
             from = page.next;
@@ -152,14 +157,16 @@ impl Scratch<'_> {
     /// The first row of `[start, end)`, or the last one if `last` is set.
     pub(crate) fn edge(&mut self, start: &Bytes, end: &Bytes, last: bool) -> storage::Result<Option<(Bytes, Bytes)>> {
         self.index();
-        let mut above = self.changed(start, end).filter_map(|(key, value)| Some((key.clone(), value?.clone())));
-        let above = if last { above.next_back() } else { above.next() };
+        let above = {
+            let mut rows = self.changed(start, end).filter_map(|(key, value)| Some((key.clone(), value?.clone())));
+            if last { rows.next_back() } else { rows.next() }
+        };
 
         let mut limits = mvcc::ScanLimits { rows_max: 1, bytes_max: usize::MAX, count_only: false };
         let mut start = start.clone();
         let mut end = end.clone();
         let stored = loop {
-            let page = mvcc::scan(self.reader, &start, &end, Timestamp::MAX, 0, last, limits)?;
+            let page = self.reader.page(&start, &end, last, limits)?;
             // Skip the keys that the batch has changed, because `above` was chosen from their new versions.
             let found = page.rows.into_iter().find(|(key, _)| !self.found.contains_key(key));
             if let Some((key, version)) = found {

@@ -49,6 +49,7 @@ pub use self::groups::Groups;
 pub use self::round_codec::decode_cut;
 pub(crate) use self::rounds::interim_versions;
 pub use self::rounds::{RoundAction, RoundCommand, RoundState};
+pub(crate) use self::update::first_read;
 use crate::applying::outcomes::Verdict;
 use crate::applying::scratch::Scratch;
 use crate::state::State;

@@ -16,6 +16,7 @@ use trivet_base::types::{Error, Reason, Result, ScanBounds, Timestamp};
 use trivet_projection::{self as projection, Effect, Members, RowChange};
 use trivet_storage as storage;
 use trivet_storage::mvcc::ScanLimits;
+use trivet_storage::prefetch::PlannedRead;
 
 use super::{Groups, ViewCommandResult, ViewUpdate, layout, outcome, version};
 use crate::applying::scratch::Scratch;
@@ -108,6 +109,27 @@ pub(super) fn write_effects(
     Ok((outcome(true, timestamp), versions.collect()))
 }
 
+/// The first read that an effect needs if the group cache lacks its group. A small group needs no other.
+pub(crate) fn first_read(layout: &Layout, effect: &Effect) -> Option<PlannedRead> {
+    if effect.reads_members() {
+        let totals = effect.totals_key();
+        let (start, end) = prefix_range(layout, projection::hidden_prefix(&totals)?).ok()?;
+        return Some(PlannedRead::Page(start, end, HIDDEN_MAX));
+    }
+
+    let has_totals = matches!(effect.change, RowChange::Group { .. });
+    has_totals.then(|| PlannedRead::Version(layout.encode(&effect.totals_key()), Timestamp::MAX))
+}
+
+/// The range of the encoded keys of the rows whose keys begin with `prefix`.
+fn prefix_range(layout: &Layout, prefix: &[u8]) -> Result<(Bytes, Bytes)> {
+    let plan = layout.scan_range(&ScanBounds::Prefix(Bytes::copy_from_slice(prefix)))?;
+    let [(start, end)] = plan.ranges.as_slice() else {
+        return Err(Error::internal("the rows of a group are not in one range"));
+    };
+    Ok((start.clone(), end.clone()))
+}
+
 /// The view's rows as the update sees them: the stored rows, with the changes of earlier commands in the same batch.
 struct StoredViewRows<'a, 'b> {
     layout: Layout,
@@ -151,15 +173,6 @@ impl<'a, 'b> StoredViewRows<'a, 'b> {
         })
     }
 
-    /// The range of the encoded keys of the rows whose keys begin with `prefix`.
-    fn range(&self, prefix: &[u8]) -> Result<(Bytes, Bytes)> {
-        let plan = self.layout.scan_range(&ScanBounds::Prefix(Bytes::copy_from_slice(prefix)))?;
-        let [(start, end)] = plan.ranges.as_slice() else {
-            return Err(Error::internal("the rows of a group are not in one range"));
-        };
-        Ok((start.clone(), end.clone()))
-    }
-
     /// All hidden rows with the tag of this key, by encoded key. `None` if they must be read one by one, or if
     /// they are not read yet and `may_scan` is false.
     fn hidden_beside(&self, key: &[u8], may_scan: bool) -> Result<Option<Ref<'_, BTreeMap<Bytes, Bytes>>>> {
@@ -168,7 +181,7 @@ impl<'a, 'b> StoredViewRows<'a, 'b> {
             if !may_scan {
                 return Ok(None);
             }
-            let (start, end) = self.range(prefix)?;
+            let (start, end) = prefix_range(&self.layout, prefix)?;
             let rows = self.found(self.scratch.borrow_mut().rows(&start, &end, HIDDEN_MAX))?;
             *self.hidden.borrow_mut() = HiddenRows { prefix: prefix.to_vec(), rows };
         }
@@ -176,7 +189,7 @@ impl<'a, 'b> StoredViewRows<'a, 'b> {
     }
 
     fn edge(&self, prefix: &[u8], last: bool, beyond: Option<&[u8]>) -> Result<Option<(Bytes, Bytes)>> {
-        let (mut start, mut end) = self.range(prefix)?;
+        let (mut start, mut end) = prefix_range(&self.layout, prefix)?;
         match beyond.map(|key| self.layout.encode(key)) {
             Some(key) if last => end = key,
             // Start after all versions of `key`. No other encoded key begins with `key`.

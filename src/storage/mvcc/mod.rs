@@ -17,7 +17,7 @@
 //! page over many deleted keys ends early, and returns a position at which to continue.
 //!
 //! The scans of clients ([`IndexedScan`]) also skip dead keys by an index in memory (`live_keys`, `stretch`,
-//! `skipping`). The state machine uses the plain [`scan`], so replicas cannot diverge through that index.
+//! `skipping`). The state machine scans without it, so replicas cannot diverge through that index.
 
 mod live_keys;
 mod scans;
@@ -30,6 +30,7 @@ use trivet_base::types::{RequestId, Timestamp};
 
 pub(crate) use self::live_keys::IndexThresholds;
 pub use self::live_keys::LiveKeys;
+pub(crate) use self::scans::scan_newest;
 pub use self::scans::{IndexedScan, ScanLimits, ScanResult, scan, scan_ascending};
 use self::stretch::Lifetime;
 pub use self::stretch::{ScanPosition, ScanScope};

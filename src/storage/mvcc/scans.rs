@@ -8,7 +8,7 @@ use super::live_keys::IndexAdvice;
 use super::skipping::Skipper;
 use super::stretch::{Lifetime, ScanPosition};
 use super::{SCAN_STEPS_MAX, STEPS_BEFORE_SEEK, Version, lifetime, lives_at, pass_versions, split};
-use crate::{Cursor, Error, Family, Reader, Result};
+use crate::{Cursor, Error, Family, Reader, Result, Tier};
 
 /// Maximum number of rows, entries and bytes of a page that is read on the caller's thread.
 const CACHED_ROWS_MAX: usize = 128;
@@ -74,6 +74,25 @@ pub fn scan_ascending(
 ) -> Result<ScanResult> {
     let reverse = false;
     scan(reader, start, end, at, now_ms, reverse, limits)
+}
+
+/// A [`scan`] of the newest versions, expired ones included. Returns `None` if the tier cannot answer.
+pub(crate) fn scan_newest(
+    reader: &dyn Reader,
+    (start, end): (&[u8], &[u8]),
+    reverse: bool,
+    limits: ScanLimits,
+    tier: Tier,
+) -> Result<Option<ScanResult>> {
+    if tier == Tier::Disk {
+        return scan(reader, start, end, Timestamp::MAX, 0, reverse, limits).map(Some);
+    }
+
+    let Some(mut cursor) = reader.cached_cursor(Family::Data, start, end) else { return Ok(None) };
+    let mut page = PageBuilder::new(Timestamp::MAX, 0, limits);
+    // The scan of the disk meets any real error again, and reports it.
+    let filled = page.fill(&mut *cursor, reverse);
+    Ok(filled.is_ok().then_some(page.result))
 }
 
 /// A [`scan`] that skips dead keys by the reader's index of live keys, and counts in the metrics.

@@ -268,21 +268,22 @@ impl Reader for Rocks {
         })
     }
 
-    fn seeker(&self) -> crate::Seeker<'_> {
+    fn seeker_in(&self, tier: Tier) -> crate::TierSeeker<'_> {
         // Creating an iterator costs as much as a seek. So it is kept until it may lack a write of the wanted key.
         let mut iterator = None;
         let mut created_after = 0;
         Box::new(move |key, at| {
+            // Only the iterator gets the tier. With `Tier::Cache`, lookups of history would fill the row cache.
             let found = self.rows.first_version(key, &version::key(key, at), Tier::Disk, |from| {
                 iterator.take_if(|_| self.rows.may_have_changed(key, created_after));
                 let iterator = iterator.get_or_insert_with(|| {
                     created_after = self.rows.last_write();
-                    reader::versions(self.db(), self.database.family(Family::Data), None, Tier::Disk)
+                    reader::versions(self.db(), self.database.family(Family::Data), None, tier)
                 });
                 reader::seek_version(iterator, key, from)
             });
-            iterator.take_if(|_| found.is_err());
-            mvcc::from_disk(found?)
+            iterator.take_if(|_| matches!(found, Err(_) | Ok(Lookup::NeedsDisk)));
+            found
         })
     }
 

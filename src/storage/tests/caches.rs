@@ -11,6 +11,7 @@ use trivet_base::types::Timestamp;
 
 use super::open;
 use crate::mvcc::{self, Version};
+use crate::prefetch::{BatchReader, PlannedRead};
 use crate::{Batch, Engine, Family, Lookup, Survey, Tier, metrics, misses};
 
 const KEYS: u64 = 200;
@@ -115,4 +116,31 @@ fn a_seeker_finds_the_writes_that_follow_its_first_lookup() {
     batch.delete_range(Family::Data, key(0), key(KEYS));
     store.write(batch).unwrap();
     assert_eq!(seek(&key(5), Timestamp::MAX).unwrap(), None);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn one_miss_fetches_the_planned_reads_and_warm_reads_need_no_plan() {
+    let (_directory, store) = cold();
+    let limits = mvcc::ScanLimits { rows_max: 10, bytes_max: usize::MAX, count_only: false };
+    let planner = |_: &[u8]| -> Vec<PlannedRead> {
+        let versions = (0..128).map(|number| PlannedRead::Version(key(number), Timestamp::MAX));
+        versions.chain([PlannedRead::Page(key(150), key(155), limits)]).collect()
+    };
+    let mut reader = BatchReader::prefetching(&store, &planner);
+    assert_eq!(reader.newest(&key(190), Timestamp::MAX), Ok(Some(stored(190, 5))), "a key outside the plan");
+
+    let cached_bytes = gauge(&*store, metrics::BLOCK_CACHE_BYTES);
+    let unused = |_: &[u8]| -> Vec<PlannedRead> { panic!("a warm read asks for a plan") };
+    let mut warm = BatchReader::prefetching(&store, &unused);
+    for number in 0..128 {
+        assert_eq!(warm.newest(&key(number), Timestamp::MAX), Ok(Some(stored(number, 5))));
+    }
+    assert_eq!(warm.page(&key(150), &key(155), false, limits).unwrap().count, 5);
+    assert_eq!(gauge(&*store, metrics::BLOCK_CACHE_BYTES), cached_bytes);
+
+    // Only some rows of these pages are cached.
+    for (first, end, reverse) in [(125, 140, false), (140, 153, true)] {
+        let page = reader.page(&key(first), &key(end), reverse, limits);
+        assert_eq!(page, mvcc::scan(&*store, &key(first), &key(end), Timestamp::MAX, 0, reverse, limits));
+    }
 }
