@@ -480,6 +480,30 @@ fn carrying(replica: &mut Replica, stamped_ms: u64, write: Write) -> Result<Outc
     replica.apply(&[proposal]).remove(0).remove(0)
 }
 
+#[test]
+fn an_old_request_searches_versions_only_if_they_carry_outcomes_of_its_client() {
+    let mut replica = Replica::new();
+    let write = with_id(put("k", "1"), 1, 1, NOW_MS);
+    let first = carrying(&mut replica, NOW_MS, write.clone()).unwrap();
+    let later = |sequence: usize| Command::of(Epoch(1), with_id(put("other", "v"), 2, sequence as u64, NOW_MS + 1));
+    let commands = (0..crate::applying::outcomes::RECENT_OUTCOMES_MAX).map(later).collect();
+    replica.apply(&[Proposal { stamped: Timestamp::from_millis(NOW_MS + 1), commands, ..Proposal::default() }]);
+
+    // A search would find this version, which bypasses the state machine, and refuse the request as a mismatch.
+    let slow = with_id(increment("k", 1), 3, 1, NOW_MS);
+    let origin = mvcc::Origin { request: slow.request.unwrap(), fingerprint: 0 };
+    let bait = mvcc::Version { timestamp: first.timestamp.previous(), value: Some("0".into()), expires_ms: None };
+    let key = trivet_base::keyspace::version::key(&encoded("k"), bait.timestamp);
+    let mut batch = trivet_storage::Batch::new();
+    batch.put(trivet_storage::Family::Data, key, bait.encode_from(Some(&origin)));
+    replica.engine.write(batch).unwrap();
+
+    for _ in 0..2 {
+        assert_eq!(carrying(&mut replica, NOW_MS + 9_000, slow.clone()).unwrap().integers, [Some(2)]);
+    }
+    assert_eq!(carrying(&mut replica, NOW_MS + 9_000, write).unwrap(), first);
+}
+
 /// Number of stored outcome records.
 fn records(replica: &Replica) -> usize {
     let (start, end) = trivet_base::keyspace::side::outcome_range(&encoded("a"), &encoded("z"));

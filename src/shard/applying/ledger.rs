@@ -163,7 +163,10 @@ impl Ledger {
         match work.recent.find(place) {
             CachedOutcome::Seen(record) => Ok(Some(record.clone())),
             CachedOutcome::Unseen => Ok(None),
-            CachedOutcome::Unknown => outcomes::stored(work.engine, place, self.state.carried_until),
+            CachedOutcome::Unknown if work.recent.carrying.may_contain(&place.1) => {
+                outcomes::stored(work.engine, place, self.state.carried_until)
+            }
+            CachedOutcome::Unknown => outcomes::recorded(work.engine, place),
         }
     }
 
@@ -195,6 +198,7 @@ impl Ledger {
         let Some(request) = request else { return Ok(()) };
         if is_carried {
             self.state.carried_until = record.decided;
+            work.recent.carrying.insert(&request);
         } else {
             work.put(side::outcome(anchor, &request), record.encode())?;
             work.hold_observed(&mut record.verdict)?;

@@ -6,11 +6,12 @@
 //! storage fetches in parallel when a batch meets a cold one.
 //!
 //! The other files decide whether a request may take effect:
-//! - `outcomes` finds the first outcome of a repeated request.
+//! - `outcomes` finds the first outcome of a repeated request. `carrying_clients` spares it most searches of versions.
 //! - `fence` stops the requests of nodes that have missed a change of the table's name.
 //! - `redating` keeps a shard writable after a wrong clock has left timestamps from the future in it.
 //! - `clients_ahead` remembers the clients whose clocks are ahead, for a cluster that takes over.
 
+pub mod carrying_clients;
 pub mod clients_ahead;
 pub mod evaluate;
 pub mod fence;

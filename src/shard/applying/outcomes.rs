@@ -31,6 +31,7 @@ use trivet_storage::mvcc::{self, Origin};
 use trivet_storage::{self as storage, Family, Lookup, Reader, Tier};
 use trivet_wire::proto::internal as log;
 
+use crate::applying::carrying_clients::CarryingClients;
 use crate::state::{REQUEST_RETENTION_MS, State};
 
 /// Maximum number of outcomes in memory per replica: several seconds of a busy shard's writes, about 2 MB.
@@ -178,10 +179,17 @@ pub fn stored(
     place: &OutcomeKey,
     carried_until: Timestamp,
 ) -> storage::Result<Option<OutcomeRecord>> {
-    let (anchor, request) = place;
+    match recorded(reader, place)? {
+        None => carried(reader, place, carried_until),
+        record => Ok(record),
+    }
+}
+
+/// Finds the stored record of a request. Reads the disk.
+pub fn recorded(reader: &dyn Reader, (anchor, request): &OutcomeKey) -> storage::Result<Option<OutcomeRecord>> {
     match reader.get(Family::Data, &side::outcome(anchor, request), Tier::Disk)? {
         Lookup::Found(bytes) => OutcomeRecord::decode(bytes).map(Some).map_err(storage::Error::from),
-        Lookup::Missing => carried(reader, place, carried_until),
+        Lookup::Missing => Ok(None),
         Lookup::NeedsDisk => unreachable!("a read of the disk tier always finds the answer"),
     }
 }
@@ -250,6 +258,8 @@ pub struct RecentOutcomes {
     observed_bytes: usize,
     /// The memory of `records`, with these values.
     memory: usize,
+    /// Also covers the requests whose records were evicted.
+    pub carrying: CarryingClients,
 }
 
 /// Result of a lookup in the cache.
@@ -268,12 +278,14 @@ impl RecentOutcomes {
     /// none).
     pub fn new(issued_max_ms: u64, records_max: usize) -> RecentOutcomes {
         assert!(records_max > 0, "the cache must hold at least one record");
+        let covered_from_ms = if issued_max_ms == 0 { 0 } else { issued_max_ms.saturating_add(1) };
         RecentOutcomes {
             records: BTreeMap::new(),
-            covered_from_ms: if issued_max_ms == 0 { 0 } else { issued_max_ms.saturating_add(1) },
+            covered_from_ms,
             records_max,
             observed_bytes: 0,
             memory: 0,
+            carrying: CarryingClients::new(covered_from_ms),
         }
     }
 
@@ -282,6 +294,7 @@ impl RecentOutcomes {
     /// [`trim`](RecentOutcomes::trim) stay until the next one, because they may not be stored yet.
     pub fn forget_until(&mut self, issued_max_ms: u64) {
         self.covered_from_ms = self.covered_from_ms.max(issued_max_ms.saturating_add(1));
+        self.carrying.forget_until(issued_max_ms);
     }
 
     /// Says whether the shard has seen a request, as far as the cache can tell.
