@@ -27,7 +27,7 @@ pub struct Options {
     /// Memory for writes that are not in a file yet, over all families, in bytes. It is allocated as needed. Writers
     /// wait when it is full.
     pub write_buffer_bytes: usize,
-    /// Threads for flushes and compactions.
+    /// Threads for flushes and compactions. A store with a small block cache uses fewer.
     pub background_jobs: u16,
 }
 
@@ -40,8 +40,14 @@ impl Options {
             block_cache_bytes: 64 << 20,
             row_cache_bytes: 64 << 20,
             write_buffer_bytes: 48 << 20,
-            background_jobs: 2,
+            background_jobs: jobs_for(std::thread::available_parallelism().map_or(1, usize::from)),
         }
+    }
+
+    /// The number of threads for flushes and compactions whose buffers fit into the memory.
+    fn affordable_jobs(&self) -> usize {
+        let fitting = (self.block_cache_bytes / CACHE_BYTES_PER_JOB).max(JOBS_MIN);
+        usize::from(self.background_jobs).clamp(1, fitting)
     }
 
     /// The capacity that keeps the block cache near its size. RocksDB does not count the allocator's rounding, which
@@ -62,6 +68,18 @@ impl Options {
     }
 }
 
+/// Flushes and compactions may use half of the cores.
+fn jobs_for(cores: usize) -> u16 {
+    (cores / 2).clamp(JOBS_MIN, JOBS_MAX) as u16
+}
+
+/// One flush and one compaction can always run together.
+const JOBS_MIN: usize = 2;
+/// Each running compaction needs free disk space, and competes with the log for the device.
+const JOBS_MAX: usize = 8;
+/// A store gets one background job for this much block cache. A compaction buffers each of its files, and a node's
+/// reserve for that grows with its memory budget, as the block cache does.
+const CACHE_BYTES_PER_JOB: usize = 32 << 20;
 /// Up to this size of the block cache, the allocator's rounding is too small to need a reserve.
 const SMALL_CACHE_BYTES: usize = 64 << 20;
 /// Size of a block. With rows of about 300 bytes, a point read decompresses 25 rows. With blocks of 32 KiB, it would
@@ -126,7 +144,7 @@ pub(super) fn database(options: &Options) -> rocksdb::Options {
     db.set_max_total_wal_size(LOG_FILES_BYTES_MAX);
 
     db.set_db_write_buffer_size(options.write_buffer_bytes);
-    db.set_max_background_jobs(i32::from(options.background_jobs.max(1)));
+    db.set_max_background_jobs(options.affordable_jobs() as i32);
     // The compaction filter must see all versions of a key in one pass, so a compaction must not be split.
     db.set_max_subcompactions(1);
     db.set_bytes_per_sync(WRITEBACK_BYTES);
@@ -249,4 +267,18 @@ fn has_timestamp(key: &[u8]) -> bool {
 fn has_no_prefix(_: &[u8]) -> bool {
     PACER.before_key();
     false
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn background_jobs_follow_the_cores_within_the_memory() {
+        for (cores, cache_mb, jobs) in [(1, 1_024_usize, 2), (8, 1_024, 4), (64, 1_024, 8), (64, 128, 4), (64, 8, 2)] {
+            let options =
+                Options { background_jobs: jobs_for(cores), block_cache_bytes: cache_mb << 20, ..Options::new("") };
+            assert_eq!(options.affordable_jobs(), jobs, "{cores} cores, {cache_mb} MiB");
+        }
+    }
 }
