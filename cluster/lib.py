@@ -23,6 +23,8 @@ PERIOD_US = 10_000
 LAST_VERSION_WITHOUT_CARRIERS = (0, 2, 0)
 GATHER_SECONDS_MAX = 120
 NO_CARRIERS = ("--set", "carriers.gather_after_ms=0")  # arguments of `trivet serve`
+FAILURES = collections.Counter()  # failed calls, by reason
+FAILURES_VARIABLE = "MEASURE_FAILURES"  # names the file in which a script passes them to cluster/compare
 
 
 class Limit:
@@ -241,7 +243,20 @@ def report_of(load, seconds=120):
     """Waits for a load to end, at most `seconds`; returns its report and the number of failed calls."""
     output, _ = load.communicate(timeout=seconds)
     report = json.loads(output)
-    return report, sum(report["errors"].values())
+    return report, count_failures(report["errors"])
+
+
+def count_failures(errors):
+    """Prints and keeps the reasons in the `errors` of a report. Returns the number of failed calls."""
+    if failed := sum(errors.values()):
+        note(f"failed calls: {reasons_of(errors)}")
+        FAILURES.update(errors)
+        keep(os.environ.get(FAILURES_VARIABLE), errors)
+    return failed
+
+
+def reasons_of(errors):
+    return ", ".join(f"{calls:,} {reason}" for reason, calls in collections.Counter(errors).most_common())
 
 
 def keep(path, row):

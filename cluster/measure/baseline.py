@@ -1,4 +1,4 @@
-"""The groups baseline-job, baseline-import and view-updates of cluster/compare, which run beside the binary of --baseline."""
+"""The groups baseline-* and view-updates of cluster/compare, which run beside the binary of --baseline."""
 
 import argparse
 import contextlib
@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from . import counters, goals, memory, orders, stores, views
-from .job import USERS_MAX, per_operation
+from .job import HOT_CHECKOUT, USERS_MAX, measure, per_operation
 from .order_service import Jobs, OrderService, set_up
 from .rounds import Rounds, Series, prepare
 from .stores import DEADLINE, Store
@@ -60,6 +60,21 @@ def job(wanted: argparse.Namespace, results: Any) -> None:
         add_pair(pair, goals.BASELINE_JOB_RATIO, results)
         for service in services:
             service.check_totals()
+
+
+def checkout(wanted: argparse.Namespace, results: Any) -> None:
+    """The group baseline-checkout."""
+    with contextlib.ExitStack() as stack:
+        services = [OrderService(store, USERS_MAX) for store in start_both(stack, wanted)]
+        for service in services:
+            set_up(service.store, wanted.job_shards)
+
+        ours, theirs = measure(HOT_CHECKOUT, services, wanted, results)
+        for service in services:
+            service.check_totals()
+
+    results.goal(f"{HOT_CHECKOUT.name} on three nodes ÷ baseline, rate", [ours.rate / theirs.rate], 2, "",
+                 least=goals.BASELINE_CHECKOUT_RATIO, failed=ours.failed + theirs.failed)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -42,16 +42,8 @@ def import_orders(store: Store, count: int) -> Sample:
     seed = next(store.seeds)
     chance = random.Random(seed)
     users = max(1, count // ORDERS_OF_USER)
-    with tempfile.NamedTemporaryFile("w", prefix="trivet-orders-", suffix=".jsonl") as file:
-        file.writelines(paid_order(seed * count + at, users, chance) for at in range(count))
-        file.flush()
-        began = time.monotonic()
-        rows = store.cluster.trivet("import", SHIPPED_TABLE, file.name, "--key", "{order_id}")["rows"]
-        seconds = time.monotonic() - began
-
-    if rows != count:
-        sys.exit(f"the import wrote {rows} of {count} rows")
-    return Sample(rows, seconds)
+    lines = (paid_order(seed * count + at, users, chance) for at in range(count))
+    return Sample(count, store.import_lines(SHIPPED_TABLE, "{order_id}", lines))
 
 
 def drop_views(store: Store) -> None:

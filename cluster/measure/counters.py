@@ -42,14 +42,14 @@ def process_field(pid: int, file: str, name: str) -> int:
     raise ProcessLookupError(f"process {pid} has ended")
 
 
-def settle(store: Store) -> None:
+def settle(store: Store, seconds_max: float = SETTLE_SECONDS_MAX) -> None:
     """Waits until the servers have finished their background work, such as a compaction."""
-    for _ in range(round(SETTLE_SECONDS_MAX / SETTLE_STEP_SECONDS)):
+    for _ in range(round(seconds_max / SETTLE_STEP_SECONDS)):
         before = cpu_seconds(store.pids)
         time.sleep(SETTLE_STEP_SECONDS)
         if cpu_seconds(store.pids) - before < BUSY_CORES * len(store.pids) * SETTLE_STEP_SECONDS:
             return
-    raise TimeoutError(f"{store.name} is still busy after {SETTLE_SECONDS_MAX} s without load")
+    raise TimeoutError(f"{store.name} is still busy after {seconds_max} s without load")
 
 
 def from_kernel(store: Store) -> dict[str, float]:

@@ -30,7 +30,7 @@ class OrdersWithCuts(Orders):
 def add_own_writes(series: Series, wanted: argparse.Namespace, results: Any, most: int | None) -> None:
     load = ("--table", TABLE, "--keys", KEYS, "--mix", "order", "--rate", RATE, "--time", f"{wanted.seconds}s")
     reports = [series.store.bench(CALLERS, *load, "--view", f"{TABLE}_{VIEW}") for _ in range(wanted.rounds)]
-    failed = sum(sum(report["errors"].values()) for report in reports)
+    failed = sum(stores.helpers.count_failures(report["errors"]) for report in reports)
     for name in ("p50", "max"):
         results.goal(f"{series.workload.name}: own write visible beside {RATE:,} writes a second, {name}",
                      [report["view"]["own"][f"{name}_us"] / 1e3 for report in reports], 1, " ms", most=most, failed=failed)

@@ -21,18 +21,25 @@ LAST_PERIOD_RATIO = 0.7
 BEYOND_CACHES_MIB = 150
 
 # The goals of orders.
-JOB_RATE_RATIOS = {"job": 1.1, "hot checkout": 3}  # to PostgreSQL
-JOB_CPU_RATIOS = {"create": 0.7, "pay": 0.7, "list": 1.7, "job of one caller": 2}  # to PostgreSQL
-JOB_COUNTS = {("list", "allocations"): 300, ("job of one caller", "view_updates"): 4}
+JOB_RATE_RATIOS = {"job": 0.85, "hot checkout": 3}  # to PostgreSQL
+JOB_CALLERS_RATIOS = {64: 0.85, 256: 1.05}  # to PostgreSQL at its best pool
+JOB_CPU_RATIOS = {"create": 0.7, "pay": 0.7, "list": 1.7, "job of one caller": 2.6}  # to PostgreSQL
+JOB_COUNTS = {("list", "allocations"): 120, ("job of one caller", "view_updates"): 4}
 JOB_NODES_CPU_RATIOS = {5: 1.2}  # to three nodes
 JOB_MANY_NODES_RATIOS = {False: 1.7, True: 2.1}  # by whether the business keys lie beside the user
 JOB_GROUPS_CPU_RATIOS = {(False, 3, 1): 1.8, (True, 3, 1): 1.4, (False, 9, 3): 1.35, (True, 9, 3): 1.35}  # also by Raft groups
 BASELINE_JOB_RATIO, BASELINE_IMPORT_RATIO = 1.1, 1.2
+BASELINE_CHECKOUT_RATIO = 0.95
 LIST_SHARDS, WIDE_VIEW_UPDATES = 1, 2
 COMPACTED_RATIO = 0.7
 RESTARTS = 0.1
 BUILD_ORDERS, BUILD_RATIO = 5_000_000, 1.3
 IMPORT_CPU_RATIO = 2.5
+
+# The goals of a cluster that has run for a while.
+SALES, TOP_TEN_RATIO = 30_000, 1.5
+COLD_READS_IN_FLIGHT = 8
+STEADY_ORDERS, STEADY_MINUTES, STEADY_BUDGET_MIB, STEADY_CPU_RATIO = 2_000_000, 30, 512, 1.3
 
 # The goals of views with cuts.
 CUTS_OWN_WRITE_MS, CUTS_RATE_RATIO = 100, 0.85

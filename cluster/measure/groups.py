@@ -8,9 +8,10 @@ import statistics
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from . import goals, memory, orders, scaling, stores, views, workloads
+from . import charts, goals, memory, orders, scaling, stores, views, workloads
 from .rounds import Rounds, Series, prepare
 from .stores import Store
+from .tables import markdown, number
 from .workloads import Calls, Workload
 
 BESIDE_ETCD = ("counts", "tail", "ycsb", "large")  # these groups share their servers and their data
@@ -138,6 +139,20 @@ class Groups:
                               failed=sum(period.failed for period in periods),
                               applies=removed and (keys, seconds) == (goals.LARGE_KEYS, goals.LONG_SECONDS))
             goals.add_memory(self.results, "long", memory.of_nodes(store))
+        self.publish_periods(periods, rounds.seconds)
+
+    def publish_periods(self, periods: Sequence[Series], seconds: float) -> None:
+        shown = {"first": periods[0], "slowest": min(periods, key=lambda one: one.rate), "last": periods[-1]}
+        rows = [[name, *(number(one.figures()[figure]) for figure in ("rate", "p99_ms", "cpu_us", "bytes_written"))]
+                for name, one in shown.items()]
+        head = (f"period of {seconds:g} s", "puts/s", "p99 ms", "processor µs per put", "bytes written per put")
+
+        chart = charts.panels("minutes", [(at + 0.5) * seconds / 60 for at in range(len(periods))], {
+            "Puts a second": {"": [one.rate for one in periods]},
+            "Processor time of a put, µs": {"": [one.costs[0] for one in periods]},
+        })
+        ratio = periods[-1].rate / periods[0].rate
+        self.results.publish(markdown(head, rows), f"The last period reaches {ratio:.2f} of the first.", chart=chart)
 
     def scale(self) -> None:
         plan = scaling.Scaling(self.binary, self.rounds(3 * self.wanted.seconds), self.wanted.cores, self.wanted.spread_seconds,

@@ -14,7 +14,7 @@ import databases
 from . import goals, postgres, stores
 from .order_service import OrderService, set_up
 from .shop import ITEMS, LIST_ORDERS, Shop
-from .tables import number, progress, spread
+from .tables import markdown, number, progress, spread
 from .workloads import CALLERS, Sample
 
 BASE = 10600  # port numbers start here
@@ -37,8 +37,9 @@ class OrderLoad:
         return math.ceil(self.share * orders / self.callers) * self.callers
 
 
+HOT_CHECKOUT = OrderLoad("hot checkout", "checkout", 1 / 4)
 LOADS = (OrderLoad("create", "create"), OrderLoad("pay", "pay"), OrderLoad("list", "list"), OrderLoad("job", "job", 1 / 2),
-         OrderLoad("job of one caller", "job", 1 / 32, callers=1), OrderLoad("hot checkout", "checkout", 1 / 4))
+         OrderLoad("job of one caller", "job", 1 / 32, callers=1), HOT_CHECKOUT)
 TWO_PHASES = OrderLoad("hot checkout in two phases", "checkout", 1 / 4)
 
 
@@ -49,8 +50,12 @@ class OrderRounds:
     by_callers: dict[int, list[Sample]] = dataclasses.field(default_factory=dict)
 
     @property
+    def fastest(self) -> list[Sample]:
+        return max(self.by_callers.values(), key=lambda samples: statistics.median(one.rate for one in samples))
+
+    @property
     def rate(self) -> float:
-        return max(statistics.median(one.rate for one in samples) for samples in self.by_callers.values())
+        return statistics.median(one.rate for one in self.fastest)
 
     @property
     def failed(self) -> int:
@@ -105,6 +110,22 @@ def add_goals(results: Any, name: str, ours: OrderRounds, theirs: OrderRounds | 
             results.goal(f"{name}, {heading}", [ours.cost(count)], 1, "", most=most, failed=ours.failed)
 
 
+def publish_loads(measured: dict[str, list[OrderRounds]], results: Any) -> None:
+    """cluster/chart reads the first table. Latencies are left out, because the stores have different numbers of callers."""
+    rates = []
+    costs = []
+    for load in sorted(measured, key=lambda load: load != "job"):
+        ours, theirs = pair = measured[load]
+        counts = [number(per_operation(ours.fastest, count)) for count in ("allocations", "view_updates")]
+        rates.append([load, *(spread([one.rate for one in rounds.fastest]) for rounds in pair), f"{ours.rate / theirs.rate:.2f}"])
+        costs.append([load, number(ours.cost()), number(theirs.cost()), f"{ours.cost() / theirs.cost():.2f}", *counts])
+
+    results.publish(
+        markdown(("load", "Trivet, per second", "PostgreSQL, per second", "÷ PostgreSQL"), rates),
+        "The costs of one operation are sums over all three servers:",
+        markdown(("load", "Trivet, processor µs", "PostgreSQL, processor µs", "÷ PostgreSQL", "Trivet's allocations", "view updates"), costs))
+
+
 def add_disk(shops: Sequence[Shop], wanted: argparse.Namespace, results: Any) -> None:
     sizes = []
     for shop in shops:
@@ -113,6 +134,10 @@ def add_disk(shops: Sequence[Shop], wanted: argparse.Namespace, results: Any) ->
         stores.helpers.keep(wanted.json, {"group": "disk", "target": shop.name, "orders": orders, "fresh": fresh, "compacted": compacted})
         results.notes.append(f"{shop.name}: one copy of an order takes {fresh:,.0f} bytes, and {compacted:,.0f} after a compaction.")
         sizes.append((fresh, compacted))
+
+    names = ("Trivet, with views and history", "PostgreSQL, with indexes; compacted by `VACUUM FULL`")
+    rows = [[name, *map(number, pair)] for name, pair in zip(names, sizes, strict=True)]
+    results.publish(markdown(("bytes per order on one server, without logs", "fresh", "compacted"), rows))
 
     # A node compacts by itself, but VACUUM FULL locks the tables. So the goal compares with the size before it.
     (fresh, compacted), (vacuumed, rewritten) = sizes
@@ -152,6 +177,8 @@ def on_nodes(nodes: int, wanted: argparse.Namespace, results: Any) -> OrderRound
             for load, pair in measured.items():
                 add_goals(results, load, *pair)
         if len(shops) > 1:
+            publish_loads(measured, results)
+            results.publish(f"Both stores had exact totals of all {shops[0].expected.orders:,} orders afterwards.")
             add_disk(shops, wanted, results)
     return measured["job"][0]
 

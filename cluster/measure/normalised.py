@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from . import counters
-from .stores import DEADLINE, Store
+from .stores import DEADLINE, Store, helpers
 from .tables import progress
 
 Document = dict[str, Any]
@@ -140,8 +140,10 @@ class NormalisedShop:
 
     def bench(self, view: str, seconds: float, *arguments: str) -> Any:
         """The report of `trivet bench shop`. Exits if a page has a partial order."""
-        return self.store.cluster.trivet("bench", "shop", view, f"--users={self.data.buyers}", f"--products={self.data.products}",
-                                         f"--time={seconds * 1e3:.0f}ms", *arguments, *DEADLINE)
+        report = self.store.cluster.trivet("bench", "shop", view, f"--users={self.data.buyers}", f"--products={self.data.products}",
+                                           f"--time={seconds * 1e3:.0f}ms", *arguments, *DEADLINE)
+        helpers.count_failures(report["errors"])
+        return report
 
     def page(self, view: str, partition: str) -> list[Document]:
         """The first rows of a partition, with all acknowledged writes."""

@@ -18,7 +18,7 @@ from . import counters
 from .linked import wait_until
 from .orders import SHIPPED_TABLE, SHIPPED_VIEWS
 from .shop import LIST_ORDERS, Shop, Totals
-from .stores import DEADLINE, Store
+from .stores import DEADLINE, Store, helpers
 from .workloads import CALLERS, Sample, Workload
 
 OPERATIONS_MAX = 10_000_000  # of `trivet bench job`
@@ -48,6 +48,7 @@ class OrderService(Shop):
     def __init__(self, store: Store, users: int, even_users: bool = False) -> None:
         super().__init__(store.name, users)
         self.store = store
+        self.client = os.environ.get("JOB_CLIENT") or store.cluster.binary
         self.even_users = even_users
         self.order_ids: dict[range, str] = {}  # of each round of creates
 
@@ -63,14 +64,23 @@ class OrderService(Shop):
         """A `trivet bench job` against these nodes. JOB_CLIENT names another binary for that."""
         cluster = self.store.cluster
         endpoints = cluster.environment["TRIVET_ENDPOINTS"].split(",")
-        return [os.environ.get("JOB_CLIENT") or cluster.binary, "bench", "job", "-o", "json",
+        return [self.client, "bench", "job", "-o", "json",
                 *(["--even-users"] if self.even_users else []),
                 f"--first={numbers.start}", f"--ops={len(numbers)}", f"--users={self.users}", f"--concurrency={callers}",
                 "--endpoints", ",".join(endpoints[node - 1] for node in nodes), *(() if call == "job" else ("--only", call))]
 
+    def check_fixed_rates(self) -> None:
+        """Exits unless the client can keep a rate, so that a group fails before its long set-up."""
+        if "--report-every" not in subprocess.check_output([self.client, "bench", "job", "--help"], text=True):
+            sys.exit("this binary cannot run jobs at a fixed rate: name a newer one in JOB_CLIENT")
+
     def bench(self, call: str, numbers: range, callers: int, nodes: Sequence[int], *arguments: str) -> Sample:
         report = json.loads(subprocess.check_output([*self.command(call, numbers, callers, nodes), *arguments], text=True))
+        helpers.count_failures(report["errors"])
+        return self.accept(call, numbers, report)
 
+    def accept(self, call: str, numbers: range, report: Any) -> Sample:
+        """Checks the report of a run, and adds its orders to the expected totals."""
         if call in ("list", "job") and report["listed_orders"] != LIST_ORDERS * report["ops"]:
             sys.exit(f"{report['ops']} lists of {self.name} had only {report['listed_orders']} orders")
         self.expected.add(call, numbers[:report["ops"]])

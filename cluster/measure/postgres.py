@@ -101,9 +101,30 @@ class Postgres(Shop):
         pools = POOLS if callers > 1 else (1,)
         share = len(numbers) // len(pools)
         samples = {pool: self.run(STATEMENTS[call], numbers[at * share:][:share], pool) for at, pool in enumerate(pools)}
-        # Autovacuum would otherwise run at a random time, perhaps in a round of Trivet.
-        self.members[0].sql("VACUUM ANALYZE orders, user_stats")
+        self.vacuum()
         return samples
+
+    def vacuum(self) -> None:
+        """Autovacuum would otherwise run at a random time, perhaps in a round of Trivet."""
+        self.members[0].sql("VACUUM ANALYZE orders, user_stats")
+
+    def pgbench_command(self, script: str, first: int, pool: int, steps: int, *options: str) -> list[str]:
+        """The command must run in the directory of the primary."""
+        primary = self.members[0]
+        (primary.directory / "calls").write_text(script)
+        return [str(primary.client_program.with_name("pgbench")), "--no-vacuum", "--log", "--protocol=prepared", "--file=calls",
+                f"--client={pool}", f"--transactions={steps}", "--define=step=0", f"--define=next={first}",
+                *options, primary.address("writer")]
+
+    def run_at_rate(self, statements: str, numbers: range, pool: int, rate: int) -> Sample:
+        """Latency counts from the due time. A gate would make calls late, so the run has none, and gives no counts."""
+        directory = self.members[0].directory
+        script = SCRIPT.format(start=0, end=0, users=self.users, pool=pool, statements=statements)
+        command = self.pgbench_command(script, numbers.start, pool, len(numbers) // pool, f"--rate={rate}")
+        with subprocess.Popen(command, cwd=directory, stdout=subprocess.DEVNULL) as pgbench:
+            if pgbench.wait():
+                sys.exit(f"pgbench failed with {pgbench.returncode}")
+        return read_log(directory / f"pgbench_log.{pgbench.pid}", slice(PLANNING_CALLS, None), {})
 
     def run(self, statements: str, numbers: range, pool: int, *options: str) -> Sample:
         start, end = PLANNING_CALLS + 1, len(numbers) // pool + 2
@@ -112,10 +133,7 @@ class Postgres(Shop):
 
         primary = self.members[0]
         script = SCRIPT.format(start=start, end=end, users=self.users, pool=pool, statements=statements)
-        (primary.directory / "calls").write_text(script)
-        command = [str(primary.client_program.with_name("pgbench")), "--no-vacuum", "--log", "--protocol=prepared", "--file=calls",
-                   f"--client={pool}", f"--transactions={end}", "--define=step=0", f"--define=next={numbers.start}",
-                   *options, primary.address("writer")]
+        command = self.pgbench_command(script, numbers.start, pool, end, *options)
 
         self.query(f"SELECT pg_advisory_lock({start}), pg_advisory_lock({end})")
         with subprocess.Popen(command, cwd=primary.directory, stdout=subprocess.DEVNULL, text=True) as pgbench:
@@ -125,7 +143,7 @@ class Postgres(Shop):
                 self.query("SELECT pg_advisory_unlock_all()")
         if pgbench.returncode:
             sys.exit(f"pgbench failed with {pgbench.returncode}")
-        return read_log(primary.directory / f"pgbench_log.{pgbench.pid}", counts)
+        return read_log(primary.directory / f"pgbench_log.{pgbench.pid}", slice(start, -1), counts)
 
     def count_between_gates(self, start: int, end: int, pool: int, pgbench: "subprocess.Popen[str]") -> dict[str, float]:
         waiting_at = "pg_locks WHERE locktype = 'advisory' AND NOT granted AND objid = {}".format
@@ -162,15 +180,15 @@ def processor_clocks(pids: list[int]) -> dict[int, float]:
     return clocks
 
 
-def read_log(file: pathlib.Path, counts: dict[str, float]) -> Sample:
-    """The calls between the gates, from a log of pgbench."""
+def read_log(file: pathlib.Path, measured: slice, counts: dict[str, float]) -> Sample:
+    """The `measured` steps of each connection, from a log of pgbench."""
     steps: dict[int, list[tuple[int, int]]] = {}  # start and end in microseconds, by connection
     for line in file.read_text().splitlines():
         connection, _, latency, _, seconds, microseconds = map(int, line.split()[:6])
         ended = seconds * 10**6 + microseconds
         steps.setdefault(connection, []).append((ended - latency, ended))
 
-    calls = [call for own in steps.values() for call in own[PLANNING_CALLS + 1:-1]]
+    calls = [call for own in steps.values() for call in own[measured]]
     window = max(end for _, end in calls) - min(start for start, _ in calls)
     latencies = [(end - start) / 1e3 for start, end in calls]
     return Sample(len(calls), window / 1e6, 0, helpers.quantile(latencies, 0.5), helpers.quantile(latencies, 0.99), counts=counts)

@@ -7,7 +7,9 @@ import itertools
 import json
 import subprocess
 import sys
-from collections.abc import Callable, Iterator, Sequence
+import tempfile
+import time
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
 # The shared helpers have no type annotations.
@@ -44,6 +46,23 @@ class Store:
         if not done.stdout.strip():
             sys.exit(f"trivet bench failed on {self.name}: {done.stderr.strip()}")
         return json.loads(done.stdout)
+
+    def import_lines(self, table: str, key: str, lines: Iterable[str]) -> float:
+        """Imports JSON lines, and returns the seconds of `trivet import`."""
+        with tempfile.NamedTemporaryFile("w", prefix="trivet-rows-", suffix=".jsonl") as file:
+            written = 0
+            for line in lines:
+                file.write(line)
+                written += 1
+            file.flush()
+
+            began = time.monotonic()
+            rows = self.cluster.trivet("import", table, file.name, "--key", key, *DEADLINE)["rows"]
+            seconds = time.monotonic() - began
+
+        if rows != written:
+            sys.exit(f"the import wrote {rows} of {written} rows")
+        return seconds
 
     def metrics(self) -> list[dict[str, float]]:
         """The metrics of each node; empty for a peer."""

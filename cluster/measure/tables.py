@@ -2,7 +2,7 @@
 
 import statistics
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 
 def progress(text: str) -> None:
@@ -20,6 +20,21 @@ def spread(values: Sequence[float]) -> str:
     """The median, followed by the range."""
     middle = number(statistics.median(values))
     return f"{middle} ({number(min(values))}–{number(max(values))})" if len(values) > 1 else middle
+
+
+def figure(values: Sequence[float], digits: int = 0, unit: str = "") -> str:
+    """Like `spread`, with a fixed number of digits after the point."""
+    low, middle, high = (f"{value:,.{digits}f}" for value in (min(values), statistics.median(values), max(values)))
+    return f"{middle}{unit}" + (f" ({low}–{high})" if low != high else "")
+
+
+def count(amount: int, noun: str) -> str:
+    return f"{amount:,} {noun}{'s' * (amount != 1)}"
+
+
+def markdown(head: Sequence[str], rows: Iterable[Sequence[object]]) -> str:
+    first, *others = (f"| {' | '.join(map(str, cells))} |" for cells in (head, *rows))
+    return "\n".join([first, f"{'|---' * len(head)}|", *others])
 
 
 def print_row(cells: Sequence[str]) -> None:

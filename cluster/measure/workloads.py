@@ -5,7 +5,7 @@ import dataclasses
 import time
 from typing import Any, ClassVar
 
-from .stores import Store
+from .stores import Store, helpers
 from .tables import progress
 
 CALLERS = 64
@@ -32,7 +32,7 @@ class Sample:
     def of(cls, report: Any) -> "Sample":
         """Reads a report of `trivet bench`."""
         calls, settings, seconds = report["all"], report["settings"], report["window_s"]
-        failed = sum(report["errors"].values())
+        failed = helpers.count_failures(report["errors"])
         # When a closed loop ends, each caller has one call in progress.
         late = round(settings["rate"] * seconds) - calls["ops"] if settings["rate"] else settings["concurrency"]
         return cls(calls["ops"], seconds, failed, calls["p50_us"] / 1e3, calls["p99_us"] / 1e3, max(0, late - failed))
