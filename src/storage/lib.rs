@@ -94,7 +94,7 @@ pub use log_writer::LogWriter;
 pub use memory::Memory;
 pub use rocks::{Options, Rocks};
 pub use spill::Spill;
-pub use survey::Survey;
+pub use survey::{ExpiringBytes, Survey};
 pub use written::Written;
 
 /// Free disk space below which proposals should be refused with `DISK_FULL`. It is enough for the log, a flush and a

@@ -1,4 +1,6 @@
-//! Measures how many of the stored bytes of a range are no longer needed.
+//! Measures how many of the stored bytes of a range are no longer needed, and when more of them expire.
+
+use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use trivet_base::types::Timestamp;
@@ -16,6 +18,34 @@ pub struct Survey {
     pub next: Option<Bytes>,
 }
 
+/// The time from the horizon to an expiry is rounded up to this many significant bits, which adds at most 3 %. So
+/// [`ExpiringBytes`] has fewer than 2,048 entries.
+const EXPIRY_BITS: u32 = 6;
+
+/// The bytes of the values that are live at a horizon and expire later, by their rounded expiry.
+#[derive(Debug, Default)]
+pub struct ExpiringBytes(BTreeMap<u64, u64>);
+
+impl ExpiringBytes {
+    fn add(&mut self, horizon: Timestamp, expires_ms: u64, bytes: u64) {
+        let left_ms = expires_ms.saturating_sub(horizon.millis());
+        let low_bits = u64::MAX.checked_shr(left_ms.leading_zeros() + EXPIRY_BITS).unwrap_or(0);
+        *self.0.entry(horizon.millis().saturating_add(left_ms | low_bits)).or_default() += bytes;
+    }
+
+    /// A time by which this many bytes have expired, in milliseconds since 1970. `None` if fewer ever expire.
+    pub fn reached_ms(&self, bytes: u64) -> Option<u64> {
+        let mut expired: u64 = 0;
+        for (&at_ms, &more) in &self.0 {
+            expired += more;
+            if expired >= bytes {
+                return Some(at_ms);
+            }
+        }
+        None
+    }
+}
+
 impl Survey {
     /// Measures the versions of `[start, end)`. Stops after about `versions_max` versions, but never between two
     /// versions of a key. Reads the disk.
@@ -25,6 +55,19 @@ impl Survey {
         end: &[u8],
         horizon: Timestamp,
         versions_max: usize,
+    ) -> Result<Survey> {
+        Survey::with_expiring(reader, start, end, horizon, versions_max, &mut ExpiringBytes::default())
+    }
+
+    /// Like [`Survey::of`], and adds the values that expire after the horizon to `expiring`.
+    #[doc(hidden)]
+    pub fn with_expiring(
+        reader: &dyn Reader,
+        start: &[u8],
+        end: &[u8],
+        horizon: Timestamp,
+        versions_max: usize,
+        expiring: &mut ExpiringBytes,
     ) -> Result<Survey> {
         let mut survey = Survey::default();
         let mut seen = 0;
@@ -50,6 +93,8 @@ impl Survey {
             if timestamp <= horizon {
                 if settled || mvcc::lives_at(stored, horizon) == Some(false) {
                     survey.garbage_bytes += bytes;
+                } else if let Some(expires_ms) = mvcc::expires_ms(stored) {
+                    expiring.add(horizon, expires_ms, bytes);
                 }
                 settled = true;
             }
@@ -112,6 +157,22 @@ mod tests {
         let most = survey(&engine, 25, usize::MAX);
         assert_eq!(most.garbage_bytes, of("old", 1) + of("was", 1) + of("", 1) + of("ran out", 9));
         assert_eq!(most.bytes, none.bytes);
+    }
+
+    #[test]
+    fn only_live_values_count_as_expiring_and_never_too_early() {
+        let engine = Memory::new().unwrap();
+        put(&engine, 1, 10, Some("v"), Some(30));
+        put(&engine, 1, 11, Some("v"), None);
+        for (key, expires_ms) in [(2, 15), (3, 50), (4, 1_020), (5, u64::MAX)] {
+            put(&engine, key, 10, Some("v"), Some(expires_ms));
+        }
+
+        let mut expiring = ExpiringBytes::default();
+        Survey::with_expiring(&*engine, &[7], &[8], Timestamp::from_millis(20), usize::MAX, &mut expiring).unwrap();
+        let row_bytes: u64 = 2 + 8 + 9 + 1;
+        let reached = [1_u64, 2, 3, 4].map(|rows| expiring.reached_ms(rows * row_bytes));
+        assert_eq!(reached, [Some(50), Some(1_027), Some(u64::MAX), None]);
     }
 
     #[test]

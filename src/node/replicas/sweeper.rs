@@ -7,6 +7,9 @@
 //! shard's horizon. A shard is scanned again only when its horizon has moved. After a compaction the task pauses for a
 //! multiple of the time that the compaction took.
 //!
+//! The horizon of an idle shard stops at its last write, so values that expire later would never become garbage. A scan
+//! therefore notes when enough of them will have expired for a compaction. Only then does the leader move the horizon.
+//!
 //! Out of scope: dropped tables and replicas that have moved away. Their ranges are deleted as a whole (`reclaim`).
 
 use std::collections::HashMap;
@@ -17,10 +20,10 @@ use trivet_base::limits::FreeSpace;
 use trivet_base::runtime::{sleep, spawn_blocking};
 use trivet_base::types::{Error, Result, ShardId, Timestamp};
 use trivet_shard::Shard;
-use trivet_storage::Survey;
+use trivet_storage::{ExpiringBytes, Survey};
 
 use super::hosting::Host;
-use super::metrics;
+use super::{history, metrics};
 
 /// Interval between checks for shards whose horizon has moved.
 const CHECK_INTERVAL: Duration = Duration::from_secs(10);
@@ -36,34 +39,63 @@ const GARBAGE_PART: u64 = 4;
 const GARBAGE_BYTES_MIN: u64 = 1 << 20;
 /// Pause after a compaction, as a multiple of the time it took.
 const PAUSE_FACTOR: u32 = 9;
+/// Time limit for the two log entries that move the horizon of an idle shard.
+const TRIM_TIMEOUT: Duration = Duration::from_secs(4);
+
+/// The result of the last scan of a shard.
+#[derive(Clone, Copy)]
+struct GarbageScan {
+    /// The horizon that the shard had.
+    horizon: Timestamp,
+    /// When enough values will have expired for a compaction, in milliseconds since 1970.
+    expiry_ms: Option<u64>,
+}
 
 /// Scans the shards of this node, one after the other, until the node stops.
 pub async fn run(host: Arc<Host>) {
     let sweep = async {
-        // The horizon that each shard had at its last scan.
-        let mut seen: HashMap<ShardId, Timestamp> = HashMap::new();
+        let mut seen: HashMap<ShardId, GarbageScan> = HashMap::new();
         loop {
             sleep(CHECK_INTERVAL).await;
             let replicas = host.replicas().of_tables();
             seen.retain(|id, _| replicas.iter().any(|shard| shard.id() == *id));
 
             for shard in replicas {
-                if !is_due(&shard, seen.get(&shard.id()).copied()) {
-                    continue;
-                }
-                let horizon = shard.state().horizon;
-                match scan_and_compact(&host, &shard, horizon).await {
-                    Ok(()) => {
-                        seen.insert(shard.id(), horizon);
-                    }
-                    Err(error) => {
-                        tracing::warn!(shard = %shard.id(), %error, "cannot scan a shard for deleted data; trying again")
-                    }
+                sweep_if_due(&host, &shard, &mut seen).await;
+                let last = seen.get(&shard.id()).copied();
+                if trim_expired(&host, &shard, last).await {
+                    sweep_if_due(&host, &shard, &mut seen).await;
                 }
             }
         }
     };
     host.member.life().run_until_stopping(sweep).await;
+}
+
+async fn sweep_if_due(host: &Arc<Host>, shard: &Shard, seen: &mut HashMap<ShardId, GarbageScan>) {
+    if !is_due(shard, seen.get(&shard.id()).map(|scan| scan.horizon)) {
+        return;
+    }
+
+    match scan_and_compact(host, shard).await {
+        Ok(scan) => {
+            seen.insert(shard.id(), scan);
+        }
+        Err(error) => tracing::warn!(shard = %shard.id(), %error, "cannot scan a shard for deleted data; trying again"),
+    }
+}
+
+/// Moves the horizon of an idle shard beyond the expiry that its last scan has found. Returns false if that is not due.
+async fn trim_expired(host: &Host, shard: &Shard, last: Option<GarbageScan>) -> bool {
+    let Some(GarbageScan { horizon, expiry_ms: Some(expiry_ms) }) = last else { return false };
+    let deadline = host.member.clock().now() + TRIM_TIMEOUT;
+    if shard.state().horizon != horizon || !shard.pass_expiry(expiry_ms, deadline).await {
+        return false;
+    }
+
+    let directory = host.member.directory();
+    history::maintain(host, &directory, shard, deadline).await;
+    true
 }
 
 /// Whether there may be new garbage since the last scan of the shard. Versions after the horizon are never garbage.
@@ -79,25 +111,42 @@ fn is_due(shard: &Shard, seen: Option<Timestamp>) -> bool {
     state.horizon > seen && (at_rest || state.horizon.millis() >= seen.millis() + HORIZON_MOVED_MS)
 }
 
-async fn scan_and_compact(host: &Arc<Host>, shard: &Shard, horizon: Timestamp) -> Result<()> {
+/// The garbage that makes a shard of this size worth a compaction, in bytes.
+fn garbage_needed(bytes: u64) -> u64 {
+    GARBAGE_BYTES_MIN.max(bytes / GARBAGE_PART)
+}
+
+async fn scan_and_compact(host: &Arc<Host>, shard: &Shard) -> Result<GarbageScan> {
     let state = shard.state();
-    let mut bytes = 0;
-    let mut garbage = 0;
+    let horizon = state.horizon;
+    let mut bytes: u64 = 0;
+    let mut garbage: u64 = 0;
+    let mut expiring = ExpiringBytes::default();
     let mut from = Some(state.start.clone());
     while let Some(start) = from {
         let engine = host.member.engine().clone();
         let end = state.end.clone();
-        let step = move || Survey::of(&*engine, &start, &end, horizon, STEP_VERSIONS);
-        let part = spawn_blocking(step).await.map_err(|_| Error::internal("looking for garbage was cancelled"))??;
+        let step = move || {
+            let part = Survey::with_expiring(&*engine, &start, &end, horizon, STEP_VERSIONS, &mut expiring);
+            part.map(|part| (part, expiring))
+        };
+        let (part, extended) =
+            spawn_blocking(step).await.map_err(|_| Error::internal("looking for garbage was cancelled"))??;
+        expiring = extended;
         bytes += part.bytes;
         garbage += part.garbage_bytes;
         from = part.next;
         sleep(STEP_PAUSE).await;
     }
 
+    if garbage < garbage_needed(bytes) {
+        return Ok(GarbageScan { horizon, expiry_ms: expiring.reached_ms(garbage_needed(bytes) - garbage) });
+    }
+    let scan = GarbageScan { horizon, expiry_ms: expiring.reached_ms(garbage_needed(bytes - garbage)) };
+
     // A compaction writes new files before it removes old ones, so it needs free disk space.
-    if garbage < GARBAGE_BYTES_MIN.max(bytes / GARBAGE_PART) || host.fitness.space().level() == FreeSpace::None {
-        return Ok(());
+    if host.fitness.space().level() == FreeSpace::None {
+        return Ok(scan);
     }
 
     tracing::info!(shard = %shard.id(), bytes, garbage, "compacting");
@@ -111,5 +160,5 @@ async fn scan_and_compact(host: &Arc<Host>, shard: &Shard, horizon: Timestamp) -
     ::metrics::counter!(metrics::SHARDS_COMPACTED).increment(1);
 
     sleep((host.member.clock().now() - began) * PAUSE_FACTOR).await;
-    Ok(())
+    Ok(scan)
 }

@@ -123,9 +123,7 @@ impl Shard {
             self.load.set_bytes(bytes);
         }
 
-        let least_ms = if state.rounds.cut.number > 0 { CUTS_KEPT_MS } else { 0 };
-        let history_ms = self.shard_queue.history_ms.load(Ordering::Relaxed).max(least_ms);
-        let horizon_ms = self.clock.wall_ms().saturating_sub(history_ms);
+        let horizon_ms = self.history_start_ms();
         let horizon = Timestamp::from_millis(horizon_ms).min(state.horizon_max());
         let horizon = self.pins.bound(horizon, held, now).min(horizon_max);
 
@@ -137,6 +135,30 @@ impl Shard {
             // A failure does no harm: the next call, or the next leader, proposes it again.
             let _ = self.enqueue(PendingKind::Horizon(horizon), 0, deadline).await;
         }
+    }
+
+    /// Lets the time of an idle shard pass an expiry that has left the history window, because the horizon stops at the
+    /// shard's last timestamp. Returns whether the horizon can now take a step beyond the expiry.
+    #[doc(hidden)]
+    pub async fn pass_expiry(&self, expiry_ms: u64, deadline: Instant) -> bool {
+        let state = self.state();
+        let moment_ms = expiry_ms.max(state.last_timestamp.millis() + HORIZON_STEP_MS);
+        if state.horizon < state.last_timestamp || self.history_start_ms() < moment_ms {
+            return false;
+        }
+
+        // The source of a view deletes its expired rows, and the time of a claimed shard passes with its feeds.
+        if state.keeps_expired_after.is_some() || self.claimant().is_some() || self.check_writable().is_err() {
+            return false;
+        }
+        self.pass(Timestamp::from_millis(moment_ms), deadline).await.is_ok()
+    }
+
+    /// The start of the table's history window, by this node's clock.
+    fn history_start_ms(&self) -> u64 {
+        let least_ms = if self.state().rounds.cut.number > 0 { CUTS_KEPT_MS } else { 0 };
+        let history_ms = self.shard_queue.history_ms.load(Ordering::Relaxed).max(least_ms);
+        self.clock.wall_ms().saturating_sub(history_ms)
     }
 
     /// Whether nothing was written for at least [`HORIZON_STEP_MS`] before `horizon_ms`.

@@ -166,6 +166,14 @@ fn lifetime(stored: &[u8]) -> Lifetime {
     }
 }
 
+/// The expiry of a stored value, if it has one.
+pub(super) fn expires_ms(stored: &[u8]) -> Option<u64> {
+    match lifetime(stored) {
+        Lifetime::UntilMs(expires_ms) => Some(expires_ms),
+        Lifetime::Deleted | Lifetime::Unlimited => None,
+    }
+}
+
 /// Splits a data key. A key without a timestamp is corrupt, because a table's range holds only versions.
 pub(crate) fn split(key: &[u8]) -> Result<(&[u8], Timestamp)> {
     version::split(key).ok_or_else(|| Error::corruption("a key in family Data has no timestamp"))
