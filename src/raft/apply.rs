@@ -47,6 +47,7 @@ pub struct Applier {
     membership: StoredMembership,
     /// One more than the last applied index; 0 if nothing was applied.
     progress: watch::Sender<u64>,
+    batch_entries: ::metrics::Histogram,
 }
 
 fn io_error(error: impl std::fmt::Display) -> io::Error {
@@ -77,13 +78,14 @@ impl Applier {
 
         let cutter = machine.cutter();
         let machine = Mutex::new(Some(machine));
-        let applier = Applier { shard, machine, cutter, engine, log: log.into(), applied, membership, progress };
+        let batch_entries = ::metrics::histogram!(metrics::APPLY_ENTRIES);
+        let applier =
+            Applier { shard, machine, cutter, engine, log: log.into(), applied, membership, progress, batch_entries };
         Ok((applier, receiver))
     }
 
-    fn publish_position(&mut self, applied: Option<LogId>, membership: StoredMembership) {
+    fn publish_position(&mut self, applied: Option<LogId>) {
         self.applied = applied;
-        self.membership = membership;
         self.progress.send_replace(applied.map_or(0, |id| id.index + 1));
     }
 
@@ -128,13 +130,15 @@ impl Applier {
             let outcomes = machine.apply_some(&entries, &mark_after).map_err(io_error)?;
             let count = outcomes.len();
             assert!((1..=entries.len()).contains(&count), "a machine returns one list of outcomes per applied entry");
-            ::metrics::histogram!(metrics::APPLY_ENTRIES).record(count as f64);
+            self.batch_entries.record(count as f64);
 
             // Publish the applied position first, so that it includes an entry by the time the entry's proposer gets the
             // response.
             let (id, membership) = position_after(count);
-            let membership = membership.clone();
-            self.publish_position(Some(id), membership);
+            if !memberships.is_empty() {
+                self.membership = membership.clone();
+            }
+            self.publish_position(Some(id));
             for (outcomes, (_, responder)) in outcomes.into_iter().zip(responders.drain(..count)) {
                 if let Some(responder) = responder {
                     responder.send(outcomes);
@@ -233,7 +237,8 @@ impl RaftStateMachine<TypeConfig> for Applier {
             )));
         }
 
-        self.publish_position(applied, membership);
+        self.membership = membership;
+        self.publish_position(applied);
         Ok(())
     }
 

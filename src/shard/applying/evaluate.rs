@@ -22,6 +22,9 @@ use crate::applying::scratch::{Scratch, run_step};
 use crate::applying::work_limits::CommandWork;
 use crate::proposing::command::WriteSettings;
 
+/// A command finds this many of its versions by comparing keys, which costs less than hashing them.
+const UNINDEXED_VERSIONS_MAX: usize = 8;
+
 /// The effects of a command, which the caller has yet to store.
 pub struct Evaluated {
     /// The command's outcome, or its refusal.
@@ -56,7 +59,7 @@ struct CommandEvaluation<'a, 'b> {
     timestamp: Timestamp,
     horizon: &'a dyn Fn(&[u8]) -> Timestamp,
     scratch: &'a mut Scratch<'b>,
-    /// The versions written so far, and the place of each key among them.
+    /// The versions written so far, and the place of each key after the first [`UNINDEXED_VERSIONS_MAX`].
     versions: Vec<(Bytes, Version)>,
     by_key: HashMap<Bytes, usize>,
     new_ttls: HashSet<Bytes>,
@@ -123,7 +126,7 @@ pub fn evaluate(
     };
 
     // An unmet condition or bound reports its index: the operations are numbered after the conditions.
-    let mut done = 0;
+    let mut done: u32 = 0;
     let tested = write.conditions.iter().try_for_each(|condition| {
         run_step(evaluation.scratch.is_full(), || evaluation.test(&condition.key, &condition.test))?;
         done += 1;
@@ -134,7 +137,10 @@ pub fn evaluate(
             let sum = run_step(evaluation.scratch.is_full(), || {
                 evaluation.stage_operation(&operation.key, &operation.action)
             })?;
-            outcome.integers.push(sum);
+            if sum.is_some() {
+                outcome.integers.resize(write.operations.len(), None);
+                outcome.integers[done as usize - write.conditions.len()] = sum;
+            }
             done += 1;
             Ok(())
         })
@@ -142,12 +148,7 @@ pub fn evaluate(
 
     let CommandEvaluation { versions, new_ttls, valid_until_ms, .. } = evaluation;
     let verdict = match ended {
-        Ok(()) => {
-            if outcome.integers.iter().all(Option::is_none) {
-                outcome.integers.clear();
-            }
-            return Ok(Evaluated { verdict: Ok(outcome), versions, new_ttls, valid_until_ms });
-        }
+        Ok(()) => return Ok(Evaluated { verdict: Ok(outcome), versions, new_ttls, valid_until_ms }),
         Err(EarlyEnd::Unmet(current)) => {
             let observed = Some(Observed { condition: done, current });
             Ok(Outcome { applied: false, timestamp, integers: Vec::new(), observed })
@@ -275,8 +276,8 @@ impl CommandEvaluation<'_, '_> {
 
     /// The newest version of a key, including those of this command.
     fn newest(&mut self, key: &Bytes) -> Result<Option<Version>, EarlyEnd> {
-        let newest = match self.by_key.get(key) {
-            Some(&at) => Some(self.versions[at].1.clone()),
+        let newest = match self.place_of(key) {
+            Some(at) => Some(self.versions[at].1.clone()),
             None => self.scratch.newest(key, Timestamp::MAX, (self.horizon)(key)).map_err(EarlyEnd::Storage)?,
         };
         self.count_read(newest.as_ref());
@@ -308,18 +309,26 @@ impl CommandEvaluation<'_, '_> {
 
     /// Stages a version that does not keep the expiry of the one before.
     fn replace(&mut self, key: &Bytes, version: Version, has_new_ttl: bool) {
-        if self.by_key.contains_key(key) {
+        if !self.new_ttls.is_empty() {
             self.new_ttls.remove(key);
         }
         self.new_ttls.extend(has_new_ttl.then(|| key.clone()));
         self.stage(key, version);
     }
 
+    /// The place of a key among the staged versions.
+    fn place_of(&self, key: &Bytes) -> Option<usize> {
+        let among_first = self.versions.iter().take(UNINDEXED_VERSIONS_MAX).position(|(staged, _)| staged == key);
+        among_first.or_else(|| self.by_key.get(key).copied())
+    }
+
     fn stage(&mut self, key: &Bytes, version: Version) {
-        match self.by_key.get(key) {
-            Some(&at) => self.versions[at].1 = version,
+        match self.place_of(key) {
+            Some(at) => self.versions[at].1 = version,
             None => {
-                self.by_key.insert(key.clone(), self.versions.len());
+                if self.versions.len() >= UNINDEXED_VERSIONS_MAX {
+                    self.by_key.insert(key.clone(), self.versions.len());
+                }
                 self.versions.push((key.clone(), version));
             }
         }

@@ -39,6 +39,7 @@ pub struct ShardMachine {
     recent: Budgeted<RecentOutcomes>,
     clock: Clock,
     home: Home,
+    commands_applied: ::metrics::Counter,
 }
 
 /// When a storage batch ends.
@@ -63,7 +64,8 @@ impl ShardMachine {
         let is_carrier = own.state.table == TableId::CARRIERS;
         let guests = if is_carrier { Some(Arc::new(Guests::load(&*engine, shard, own.state.joint_at)?)) } else { None };
         let recent = Budgeted::new(&budget::OUTCOMES, empty_cache(&own, guests.as_deref()));
-        Ok(ShardMachine { engine, own, guests, recent, clock, home })
+        let commands_applied = ::metrics::counter!(metrics::COMMANDS_APPLIED);
+        Ok(ShardMachine { engine, own, guests, recent, clock, home, commands_applied })
     }
 
     /// The state shared with readers.
@@ -151,9 +153,7 @@ impl ShardMachine {
         self.own.publish(engine, now);
         self.home.notify(events);
         recent.trim();
-        if commands > 0 {
-            ::metrics::counter!(metrics::COMMANDS_APPLIED).increment(commands as u64);
-        }
+        self.commands_applied.increment(commands as u64);
         Ok(all)
     }
 }

@@ -172,3 +172,20 @@ fn the_most_expensive_entries_allocate_bounded_bytes_and_take_bounded_steps() {
     assert!(lagging.apply(&proposals) == answers, "replicas defer the same commands, however they batch the entries");
     assert_eq!(lagging.checksum(), replica.checksum());
 }
+
+#[test]
+fn encoding_a_version_allocates_only_its_bytes() {
+    for expires_ms in [None, Some(NOW_MS)] {
+        let version = mvcc::Version { timestamp: Timestamp(1), value: Some("value".into()), expires_ms };
+        let (stored, heap) = measure(|| version.encode());
+        assert_eq!(heap.total, stored.len());
+    }
+}
+
+#[test]
+fn a_long_batch_finds_each_of_its_own_versions() {
+    let mut replica = Replica::new();
+    let write = on_each((0..20).chain(0..20), &Action::Increment { delta: 1 });
+    let outcome = replica.run(when(write, "other", Test::Absent)).unwrap();
+    assert_eq!(outcome.integers, [[Some(1_i64); 20], [Some(2); 20]].concat());
+}

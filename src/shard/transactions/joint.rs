@@ -76,7 +76,6 @@ impl Ledger {
         }
 
         // Each named guest must still be in the carrier, and each key must belong to one of them.
-        let refusal = self.wrong_epoch();
         let mut all: Vec<&mut Ledger> = vec![self];
         if let (Some(first), Some(last)) = (others.iter().min(), others.iter().max()) {
             let near = neighbours.ledgers.range_mut(first..=last);
@@ -84,7 +83,7 @@ impl Ledger {
         }
         let owner = |all: &[&mut Ledger], key: &[u8]| all.iter().position(|ledger| ledger.state.owns(key));
         if all.len() != others.len() + 1 || write.keys().any(|key| owner(&all, key).is_none()) {
-            return Ok(Err(refusal));
+            return Ok(Err(all[0].wrong_epoch()));
         }
 
         let times = || all.iter().map(|ledger| ledger.state.last_timestamp);

@@ -104,7 +104,9 @@ impl Version {
     pub fn encode_from(&self, origin: Option<&Origin>) -> Bytes {
         let Some(value) = &self.value else { return Bytes::from_static(&[DELETION]) };
 
-        let mut bytes = BytesMut::with_capacity(1 + EXPIRES_BYTES + ORIGIN_BYTES + value.len());
+        // With spare capacity, `freeze` would allocate a second time.
+        let head_bytes = 1 + self.expires_ms.map_or(0, |_| EXPIRES_BYTES) + origin.map_or(0, |_| ORIGIN_BYTES);
+        let mut bytes = BytesMut::with_capacity(head_bytes + value.len());
         let carries = if origin.is_some() { ORIGIN } else { 0 };
         match self.expires_ms {
             None => bytes.put_u8(VALUE + carries),

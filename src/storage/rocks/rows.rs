@@ -103,7 +103,8 @@ impl RowCache {
         let newest = match cached {
             Cached::Hit(row) => row,
             Cached::Miss(writes) => {
-                let found = read(&version::key(prefix, Timestamp::MAX))?;
+                let wants_newest = version::split(from) == Some((prefix, Timestamp::MAX));
+                let found = if wants_newest { read(from)? } else { read(&version::key(prefix, Timestamp::MAX))? };
                 let Lookup::Found(row) = found else { return Ok(found) };
 
                 // After a concurrent write, the row may be outdated and must not be cached.
