@@ -70,7 +70,7 @@ async fn a_printed_file_links_all_tables_of_mariadb() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice databases"]
+#[ignore = "slice versions"]
 async fn a_printed_file_links_all_tables_of_mysql() {
     links_all_tables(Engine::Mysql).await;
 }
