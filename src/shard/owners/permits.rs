@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use trivet_base::keyspace::SlotRange;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, spawn_blocking};
 use trivet_base::types::{Epoch, Error, Outcome, Reason, Result, Slot, Timestamp, Write};
@@ -33,6 +34,10 @@ impl Ledger {
         scratch: &mut Scratch<'_>,
     ) -> storage::Result<Result<()>> {
         let Some(path) = &self.state.ownership.path else { return Ok(Ok(())) };
+        // A table with one shard has no foreign rows, so its values need no parsing.
+        if self.state.slots() == SlotRange::ALL {
+            return Ok(Ok(()));
+        }
 
         // Views contain an expired value until it is deleted, although commands see it as absent.
         let horizon = self.state.trimmable().expired_at();
