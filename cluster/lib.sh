@@ -59,7 +59,7 @@ test_prerequisites() {
   local missing=() pair
   python3 -c 'import ensurepip, venv' 2>/dev/null || missing+=(python3 python3-venv)
   for pair in chromium:chromium chromedriver:chromium-driver curl:curl jq:jq openssl:openssl shellcheck:shellcheck dpkg-shlibdeps:dpkg-dev gcc:gcc qemu-x86_64:qemu-user \
-    node:nodejs npm:npm go:golang-go javac:default-jdk-headless; do
+    ss:iproute2 node:nodejs npm:npm go:golang-go javac:default-jdk-headless; do
     command -v "${pair%:*}" >/dev/null || missing+=("${pair#*:}")
   done
   local tools=${XDG_CACHE_HOME:-$HOME/.cache}/trivet/tools

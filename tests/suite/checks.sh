@@ -55,7 +55,7 @@ prepare_cluster_tests() {
 
   local marks
   marks=$(list_marks "${target[@]}" -- "$@")
-  ! grep -qE ' slice (databases|timing)$' <<<"$marks" || test_prerequisites
+  ! grep -qE ' slice (costs|databases|timing)$' <<<"$marks" || test_prerequisites
   ! grep -qE ' (slice versions|long)$' <<<"$marks" || needs_database_versions
   ! grep -qE ' (slice tools|long)$' <<<"$marks" || needs_tools || return 1
 
@@ -144,7 +144,7 @@ check_cluster_shipped() { needs_binary && process_tests --test cluster --test re
 check_cluster_further() { needs_binary && marked_tests "slice cluster" "$CLUSTERS"; }
 check_cluster_mirror() { needs_binary && marked_tests "slice mirror" "$CLUSTERS"; }
 check_cluster_owners() { needs_binary && marked_tests "slice owners" $((CLUSTERS / 2)); }
-check_cluster_costs() { needs_binary && marked_tests "slice costs" $((CLUSTERS / 2)); }
+check_cluster_costs() { needs_binary && test_prerequisites && marked_tests "slice costs" $((CLUSTERS / 2)); }
 check_cluster_timing() { needs_binary && test_prerequisites && marked_tests "slice timing" 1; }
 check_cluster_databases() { needs_binary && test_prerequisites && marked_tests "slice databases" "$CLUSTERS"; }
 check_cluster_versions() { needs_binary && needs_database_versions && marked_tests "slice versions" $((CLUSTERS / 2)); }
