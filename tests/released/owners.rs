@@ -55,7 +55,7 @@ fn till(cluster: &Cluster, name: &'static str, program: PathBuf, first_user: u64
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice owners"]
+#[ignore = "slice level-4"]
 async fn orders_of_feature_level_4_get_their_owner_under_load_of_released_command_lines() {
     let Some((released, oldest)) = released_binary(RELEASE_0_5).zip(released_binary(RELEASE_0_3)) else { return };
     let mut cluster = Cluster::of_nodes(3, |node| {

@@ -166,6 +166,7 @@ check_arm64() { tests/platforms/arm64; }
 check_released_upgrades() { needs_binary && test_prerequisites && marked_tests "slice released" 1; }
 check_released_older() { needs_binary && marked_tests "slice older" 1; }
 check_released_level_3() { needs_binary && marked_tests "slice level-3" 1; }
+check_released_level_4() { needs_binary && marked_tests "slice level-4" 1; }
 check_released_libraries() { needs_binary && test_prerequisites && tests/released/libraries; }
 check_planted() { optimised_simulation planted; }
 check_units_models() { marked_tests "slice models" "$(nproc)" && cargo test -p jepsen --lib; }
