@@ -23,7 +23,7 @@ from .tables import markdown, number, progress
 from .workloads import MANY_CALLERS
 
 BASE = 11800  # port numbers start here
-RATE = 300
+RATE = 200
 HISTORY = "10m"
 SHARD_ORDERS = 250_000  # the cluster would split larger shards during the import
 REST_SECONDS_MAX = 120
