@@ -4,12 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures::stream::FuturesUnordered;
-use futures::{Stream, StreamExt};
 use tokio::sync::{mpsc, oneshot};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
-use trivet_base::runtime::{spawn, timeout, yield_now};
+use trivet_base::runtime::{spawn, timeout};
 use trivet_base::types::{Error, NodeId, Reason, ReplicaId, ShardId, Timestamp};
 use trivet_raft::{self as raft, Kind, SnapshotError};
 use trivet_shard::Summary;
@@ -21,12 +19,10 @@ use trivet_wire::proto::internal::{
 
 use super::node::Node;
 use crate::peers::ask::{Answers, open_to_strangers};
-use crate::peers::{MESSAGE_BYTES_MAX, STEP_FRAME, Sign, metrics, receive_header, stage};
+use crate::peers::{MESSAGE_BYTES_MAX, PendingResponses, STEP_FRAME, Sign, metrics, receive_header, stage};
 
 /// How long to hold a frame whose replica does not exist on this node. The replica may be about to be created.
 const UNKNOWN_REPLICA_HELD: Duration = Duration::from_millis(500);
-/// Maximum number of responses in one flush.
-const FLUSH_ANSWERS_MAX: usize = 1_024;
 /// Maximum number of flushes (batches of responses) that wait until HTTP/2 can send them.
 const FLUSHES_IN_FLIGHT_MAX: usize = 2;
 /// Maximum number of frames of one connection that are processed at the same time. At this limit the connection is not
@@ -154,8 +150,7 @@ impl PeerService {
         mut incoming: Streaming<FrameBatch>,
         flushes: mpsc::Sender<Result<FrameBatch, Status>>,
     ) {
-        let mut in_progress = FuturesUnordered::new();
-        let mut ready: Vec<Frame> = Vec::new();
+        let mut in_progress = PendingResponses::new();
 
         // The responses travel in the opposite direction.
         let from_node = hello.to_node;
@@ -168,29 +163,16 @@ impl PeerService {
         let stopped = self.node.member().life().stopped();
         tokio::pin!(stopped);
         let mut open = true;
-        loop {
-            if !ready.is_empty() {
-                // Include responses that are about to be ready in the same flush.
-                yield_now().await;
-                let permit = flushes.reserve().await;
-                let Ok(permit) = permit else { return };
-                while ready.len() < FLUSH_ANSWERS_MAX {
-                    let Some(frame) = poll_ready(&mut in_progress).await else { break };
-                    ready.push(frame);
-                }
-                let frames = std::mem::take(&mut ready);
-                let seen = clock.newest_seen().0;
-                permit.send(Ok(FrameBatch { cluster, from_node, to_node, frames, seen }));
-            }
-
-            if !open && in_progress.is_empty() {
-                return;
-            }
-
+        while open || in_progress.count() > 0 {
             tokio::select! {
                 biased;
-                Some(frame) = in_progress.next(), if !in_progress.is_empty() => ready.push(frame),
-                batch = incoming.message(), if open && in_progress.len() < FRAMES_IN_PROGRESS_MAX => match batch {
+                first = in_progress.next_ready() => {
+                    let Ok(permit) = flushes.reserve().await else { return };
+                    let frames = in_progress.flush_with(first).await;
+                    let seen = clock.newest_seen().0;
+                    permit.send(Ok(FrameBatch { cluster, from_node, to_node, frames, seen }));
+                }
+                batch = incoming.message(), if open && in_progress.count() < FRAMES_IN_PROGRESS_MAX => match batch {
                     Ok(Some(batch)) => {
                         if self.check(batch.cluster, Some(NodeId(batch.to_node))).is_err() {
                             return;
@@ -274,13 +256,4 @@ impl PeerService {
             Frame { group, from_replica: to.0, to_replica: from, kind, correlation, answer: true, payload, refused }
         }
     }
-}
-
-/// The next response, if one is ready now.
-async fn poll_ready<F: Future>(in_progress: &mut FuturesUnordered<F>) -> Option<F::Output> {
-    std::future::poll_fn(|context| match std::pin::Pin::new(&mut *in_progress).poll_next(context) {
-        std::task::Poll::Ready(frame) => std::task::Poll::Ready(frame),
-        std::task::Poll::Pending => std::task::Poll::Ready(None),
-    })
-    .await
 }

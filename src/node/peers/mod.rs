@@ -1,6 +1,7 @@
 //! Sends messages to the other nodes, and knows their addresses.
 //!
 //! - `connections`: the other nodes, with one connection to each. `frames` sends the messages of all Raft groups on it.
+//! - `responses`: collects the responses to a peer's frames into flushes.
 //! - `snapshots`: transfers of snapshots, on connections of their own, so that they delay no heartbeat.
 //! - [`ask`]: infrequent requests, as unary calls; `calls` sends them.
 //! - `addresses`: the addresses at which a node can be reached.
@@ -27,8 +28,10 @@ pub(crate) mod fake;
 mod former_names;
 mod frames;
 pub mod metrics;
+mod responses;
 mod snapshots;
 
 pub use calls::To;
 pub use connections::{MESSAGE_BYTES_MAX, PeerTransport, Peers, STEP_FRAME, Sign, endpoint};
+pub(crate) use responses::PendingResponses;
 pub use snapshots::{SNAPSHOT_BYTES_PER_SECOND, receive_header, stage};
