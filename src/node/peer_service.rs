@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use tokio::sync::{mpsc, oneshot};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
@@ -202,7 +203,7 @@ impl PeerService {
         let shard = ShardId(frame.group);
 
         let mut held = None;
-        let mut step = None;
+        let mut responding: Option<BoxFuture<'static, ()>> = None;
         // A guest may be about to leave its carrier, so a frame for its new group is held too.
         let hosted = self.node.replicas().get(shard).filter(|hosted| hosted.carrier().is_none());
         match (hosted, Kind::from_number(frame.kind)) {
@@ -212,6 +213,11 @@ impl PeerService {
             {
                 let _ = answer.send(Err("the disk of this node is full; free some disk space".to_owned()));
             }
+            (Some(hosted), Some(Kind::Append)) => {
+                let from = ReplicaId(frame.from_replica);
+                responding = hosted.group().receive_inline(from, to, Kind::Append, frame.payload, answer);
+            }
+            // A transfer of leadership must go on after its sender has closed the connection, so it needs a task.
             (Some(hosted), Some(kind)) => {
                 hosted.receive(ReplicaId(frame.from_replica), to, kind, frame.payload, answer);
             }
@@ -219,7 +225,9 @@ impl PeerService {
             (_, None) if frame.kind == STEP_FRAME => {
                 let transactions = self.node.router().transactions().clone();
                 let payload = frame.payload;
-                step = Some(Box::pin(async move { answer.send(Ok(transactions.answer(shard, payload).await)) }));
+                responding = Some(Box::pin(async move {
+                    let _ = answer.send(Ok(transactions.answer(shard, payload).await));
+                }));
             }
             (_, None) => {
                 let _ = answer.send(Err(
@@ -234,8 +242,8 @@ impl PeerService {
         let kind = frame.kind;
         let correlation = frame.correlation;
         async move {
-            if let Some(step) = step {
-                let _ = step.await;
+            if let Some(responding) = responding {
+                responding.await;
             }
             if let Some((node, kind, payload, answer)) = held {
                 let appeared = timeout(UNKNOWN_REPLICA_HELD, node.replicas().wait_for(shard)).await;

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use openraft::errors::{ClientWriteError, Fatal, ForwardToLeader, InitializeError, RaftError};
 use openraft::type_config::async_runtime::watch::WatchReceiver;
 use openraft::{Instant as _, ServerState};
@@ -233,19 +234,36 @@ impl Group {
         payload: Bytes,
         answer: oneshot::Sender<Result<Bytes, String>>,
     ) {
+        if let Some(responding) = self.receive_inline(from, to, kind, payload, answer) {
+            runtime::spawn(responding);
+        }
+    }
+
+    /// Like [`Group::receive`], but starts no task. Unless the response was sent at once, the caller must run the
+    /// returned future. Dropping that future may lose the message.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn receive_inline(
+        &self,
+        from: ReplicaId,
+        to: ReplicaId,
+        kind: Kind,
+        payload: Bytes,
+        answer: oneshot::Sender<Result<Bytes, String>>,
+    ) -> Option<BoxFuture<'static, ()>> {
         if to != self.replica() {
             let _ = answer.send(Err(format!("a message from {from} for {to} reached {}", self.replica())));
-            return;
+            return None;
         }
 
         let empty = self.inner.options.begins_with_snapshot && *self.inner.applied.borrow() == 0;
         if empty && receive::contains_first_entries(kind, &payload) {
             // The leader repeats the request until it has purged the start of its log. Then it sends a snapshot.
             let _ = answer.send(Err(format!("{to} needs a snapshot before its first log entry")));
-            return;
+            return None;
         }
 
-        receive::dispatch(&self.inner, kind, payload, answer);
+        receive::dispatch(&self.inner, kind, payload, answer)
     }
 
     /// Installs a completely received snapshot: `header` describes it, and `staged` has its files in order. An

@@ -2,7 +2,7 @@
 //!
 //! Messages must reach openraft's core in the order of their arrival. The first step of every message's handler is to
 //! queue the message at the core. So this module polls the handler once, immediately on arrival, without another task
-//! or queue in between. Only then does a task wait for the response.
+//! or queue in between. The caller gets a future that waits for the response.
 //!
 //! A direct confirmation of the present leader changes nothing, so it does not reach the core (`confirm`).
 
@@ -12,9 +12,9 @@ use std::task::{Context, Poll};
 
 use bytes::Bytes;
 use futures::FutureExt;
+use futures::future::BoxFuture;
 use openraft::raft::{AppendError, TransferLeaderError};
 use tokio::sync::oneshot;
-use trivet_base::runtime;
 
 use super::codec::{self, CodecError};
 use super::group::GroupInner;
@@ -23,20 +23,25 @@ use super::types::VoteResponse;
 
 type Handler = Pin<Box<dyn Future<Output = Result<Bytes, String>> + Send>>;
 
-/// Passes a message to the core, and sends the response through `answer`.
-pub fn dispatch(inner: &GroupInner, kind: Kind, payload: Bytes, answer: oneshot::Sender<Result<Bytes, String>>) {
+/// Passes a message to the core, and sends the response through `answer`: at once, or in the returned future.
+pub fn dispatch(
+    inner: &GroupInner,
+    kind: Kind,
+    payload: Bytes,
+    answer: oneshot::Sender<Result<Bytes, String>>,
+) -> Option<BoxFuture<'static, ()>> {
     if kind == Kind::Append
         && codec::decode_confirmation(payload.clone()).is_some_and(|vote| inner.log.promises().has_vote(&vote))
     {
         let _ = answer.send(Ok(codec::encode_append_response(&Ok(None), None)));
-        return;
+        return None;
     }
 
     let handler = match handler(inner, kind, payload) {
         Ok(handler) => handler,
         Err(error) => {
             let _ = answer.send(Err(error.to_string()));
-            return;
+            return None;
         }
     };
 
@@ -45,12 +50,14 @@ pub fn dispatch(inner: &GroupInner, kind: Kind, payload: Bytes, answer: oneshot:
     match handler.poll_unpin(&mut Context::from_waker(futures::task::noop_waker_ref())) {
         Poll::Ready(done) => {
             let _ = answer.send(done);
+            None
         }
         // The message is queued, or waits for a place in the core's full queue, in the order of arrival.
         Poll::Pending => {
-            runtime::spawn(async move {
+            let responding = async move {
                 let _ = answer.send(handler.await);
-            });
+            };
+            Some(responding.boxed())
         }
     }
 }

@@ -390,3 +390,28 @@ async fn requests_that_overtake_each_other_do_not_count_as_a_lost_entry() {
     assert_eq!(leader.group.status().failure, None);
     cluster.stop().await;
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_follower_answers_an_append_request_without_a_task() {
+    let _simulation = simulate();
+    let cluster = Cluster::three().await;
+    cluster.agree_all(cluster.write("first").await).await;
+    let at = cluster.leader().await;
+    let follower = &cluster.hosts[(at + 1) % 3];
+
+    cluster.net.faults.lock().swallow.insert((cluster.hosts[at].node, follower.node));
+    cluster.write("second").await;
+    let requests = std::mem::take(&mut cluster.net.faults.lock().swallowed);
+    let mut requests = requests.into_iter().map(|(request, _)| request);
+    let request = requests.find(|request| crate::carries_entries(request.kind, &request.payload)).expect("it was sent");
+
+    let tasks = || tokio::runtime::Handle::current().metrics().num_alive_tasks();
+    let before = tasks();
+    let (answer, mut answered) = oneshot::channel();
+    let responding = follower.group.receive_inline(request.from, request.to, request.kind, request.payload, answer);
+    assert_eq!(tasks(), before);
+
+    responding.expect("the entry is not durable yet").await;
+    assert!(!super::is_conflict(&answered.try_recv().expect("answered").expect("accepted")));
+    cluster.stop().await;
+}
