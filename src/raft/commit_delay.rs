@@ -2,12 +2,18 @@
 //!
 //! Every append request carries the commit index. In a busy group, a request without entries only doubles the messages.
 //! But a follower applies nothing before it knows the commit index, so the wait is short if followers have readers.
+//!
+//! Slow but steady writes get a longer wait, which follows their pace. It applies only after a *routine* proposal, for
+//! which no task of a follower waits, and it ends as soon as a follower asks for a read index.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use parking_lot::Mutex;
-use trivet_base::runtime::Instant;
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use tokio::sync::watch;
+use trivet_base::runtime::{self, Instant};
 
 /// This must stay well below the time for which a read at a follower waits for its version (`shard::reads`). Otherwise
 /// all such reads would send a request to the leader.
@@ -15,41 +21,97 @@ const SHORT_DELAY: Duration = Duration::from_millis(1);
 /// The delay of a busy group. It is longer than clients need for their next writes.
 const LONG_DELAY: Duration = Duration::from_millis(20);
 /// A group is busy after this many requests with entries, each within [`LONG_DELAY`] of the one before.
-const BUSY_REQUESTS: u32 = 32;
+pub(super) const BUSY_REQUESTS: u32 = 32;
 /// How long followers count as having readers after one has asked for a read index.
 const READERS_EXPECTED: Duration = Duration::from_secs(10);
 
-/// When a follower of the group last asked for a read index. Clones share the value.
-#[derive(Clone, Debug, Default)]
-pub struct FollowerReads(Arc<Mutex<Option<Instant>>>);
+/// Writes are steady after [`BUSY_REQUESTS`] requests with entries, each within this time of the one before.
+const STEADY_GAP_MAX: Duration = Duration::from_millis(500);
+/// Longest delay under steady writes. A follower's first read at level `any` may lack the writes of this time.
+const STEADY_DELAY_MAX: Duration = Duration::from_millis(200);
+/// Like [`READERS_EXPECTED`], for steady writes. A request for changes can wait for a minute after its read index.
+const READERS_POSSIBLE: Duration = Duration::from_secs(120);
+/// The mean gap between requests follows about this many of them.
+const GAPS_AVERAGED: u32 = 8;
 
-impl FollowerReads {
-    /// Records such a request.
-    pub fn note(&self, now: Instant) {
-        *self.0.lock() = Some(now);
+/// Says how soon the followers of a group need the commit index.
+#[derive(Debug, Default)]
+pub struct FollowerNeeds {
+    /// When a follower last asked for a read index.
+    last_read: watch::Sender<Option<Instant>>,
+    /// Whether the newest proposal is routine. Its entry carries the commit index of the proposal before it.
+    is_routine: AtomicBool,
+}
+
+impl FollowerNeeds {
+    /// Records a follower's request for a read index.
+    pub fn note_read(&self, now: Instant) {
+        self.last_read.send_replace(Some(now));
+    }
+
+    /// Records a proposal.
+    pub fn note_proposal(&self, is_routine: bool) {
+        self.is_routine.store(is_routine, Ordering::Relaxed);
     }
 }
 
 /// The recent requests with entries to one follower.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub struct CommitDelay {
+    needs: Arc<FollowerNeeds>,
     last: Option<Instant>,
-    in_a_row: u32,
+    busy_requests: u32,
+    steady_requests: u32,
+    mean_gap: Duration,
 }
 
 impl CommitDelay {
-    /// Records a request with entries.
-    pub fn note_entries(&mut self, now: Instant) {
-        let follows = self.last.replace(now).is_some_and(|last| now < last + LONG_DELAY);
-        self.in_a_row = if follows { self.in_a_row.saturating_add(1) } else { 1 };
+    /// The state of a new stream of requests.
+    pub fn new(needs: Arc<FollowerNeeds>) -> CommitDelay {
+        CommitDelay { needs, last: None, busy_requests: 0, steady_requests: 0, mean_gap: Duration::ZERO }
     }
 
-    /// The delay of a request without entries. `None` before the first entries, because openraft then uses such requests
-    /// to find the end of the follower's log.
-    pub fn next(&self, reads: &FollowerReads) -> Option<Duration> {
+    /// Records a request with entries.
+    pub fn note_entries(&mut self, now: Instant) {
+        let gap = self.last.replace(now).map_or(Duration::MAX, |last| now.saturating_duration_since(last));
+        self.busy_requests = if gap < LONG_DELAY { self.busy_requests.saturating_add(1) } else { 1 };
+
+        if gap < STEADY_GAP_MAX {
+            self.steady_requests = self.steady_requests.saturating_add(1);
+            self.mean_gap = (self.mean_gap * (GAPS_AVERAGED - 1) + gap) / GAPS_AVERAGED;
+        } else {
+            self.steady_requests = 1;
+        }
+    }
+
+    /// Ends when a request without entries is due. `None` before the first entries, because openraft then uses such
+    /// requests to find the end of the follower's log.
+    pub fn timer(&self) -> Option<BoxFuture<'static, ()>> {
+        // Subscribe first, so that each read either shortens the delay or ends it.
+        let mut reads = self.needs.last_read.subscribe();
+        let delay = self.duration()?;
+        if delay == SHORT_DELAY {
+            return Some(runtime::sleep(delay).boxed());
+        }
+
+        let until_read = async move {
+            runtime::timeout(delay, reads.changed()).await;
+        };
+        Some(until_read.boxed())
+    }
+
+    fn duration(&self) -> Option<Duration> {
         let last = self.last?;
-        let has_readers = reads.0.lock().is_some_and(|asked| last < asked + READERS_EXPECTED);
-        Some(if self.in_a_row >= BUSY_REQUESTS && !has_readers { LONG_DELAY } else { SHORT_DELAY })
+        let last_read = *self.needs.last_read.borrow();
+        let was_read_within = |time: Duration| last_read.is_some_and(|read| last < read + time);
+
+        let is_routine = self.needs.is_routine.load(Ordering::Relaxed);
+        if is_routine && self.steady_requests >= BUSY_REQUESTS && !was_read_within(READERS_POSSIBLE) {
+            return Some((self.mean_gap * 2).clamp(LONG_DELAY, STEADY_DELAY_MAX));
+        }
+
+        let is_busy = self.busy_requests >= BUSY_REQUESTS;
+        Some(if is_busy && !was_read_within(READERS_EXPECTED) { LONG_DELAY } else { SHORT_DELAY })
     }
 }
 
@@ -59,21 +121,53 @@ mod tests {
 
     use super::*;
 
+    const SLOW_GAP: Duration = Duration::from_millis(150);
+
+    /// The delay after further requests with this gap before each.
+    fn after(delay: &mut CommitDelay, requests: u32, gap: Duration) -> Duration {
+        for _ in 0..requests {
+            let last = delay.last.unwrap_or_else(|| Clock::system().now());
+            delay.note_entries(last + gap);
+        }
+        delay.duration().expect("entries were sent")
+    }
+
     #[test]
-    fn only_a_busy_group_without_readers_at_its_followers_delays_its_commit_index_for_long() {
-        let mut delay = CommitDelay::default();
-        let reads = FollowerReads::default();
-        let start = Clock::system().now();
-        assert_eq!(delay.next(&reads), None);
-        let mut after = |requests, since: Duration| {
-            (0..requests).for_each(|_| delay.note_entries(start + since));
-            delay.next(&reads)
-        };
-        assert_eq!(after(BUSY_REQUESTS - 1, Duration::ZERO), Some(SHORT_DELAY));
-        assert_eq!(after(1, SHORT_DELAY), Some(LONG_DELAY));
-        assert_eq!(after(1, 2 * LONG_DELAY), Some(SHORT_DELAY), "a pause ends the busy time");
-        reads.note(start);
-        assert_eq!(after(BUSY_REQUESTS, 2 * LONG_DELAY), Some(SHORT_DELAY));
-        assert_eq!(after(BUSY_REQUESTS, READERS_EXPECTED), Some(LONG_DELAY));
+    fn a_busy_group_without_readers_at_its_followers_delays_its_commit_index() {
+        let mut delay = CommitDelay::new(Arc::default());
+        assert_eq!(delay.duration(), None);
+        assert_eq!(after(&mut delay, BUSY_REQUESTS - 1, Duration::ZERO), SHORT_DELAY);
+        assert_eq!(after(&mut delay, 1, SHORT_DELAY), LONG_DELAY);
+        assert_eq!(after(&mut delay, 1, LONG_DELAY), SHORT_DELAY, "a pause ends the busy time");
+
+        delay.needs.note_read(delay.last.expect("entries were sent"));
+        assert_eq!(after(&mut delay, BUSY_REQUESTS, Duration::ZERO), SHORT_DELAY);
+        after(&mut delay, 1, READERS_EXPECTED);
+        assert_eq!(after(&mut delay, BUSY_REQUESTS, Duration::ZERO), LONG_DELAY);
+    }
+
+    #[test]
+    fn the_delay_follows_the_pace_of_steady_routine_writes() {
+        let mut delay = CommitDelay::new(Arc::default());
+        assert_eq!(after(&mut delay, BUSY_REQUESTS, SLOW_GAP), SHORT_DELAY);
+
+        delay.needs.note_proposal(true);
+        assert_eq!(after(&mut delay, 1, SLOW_GAP), STEADY_DELAY_MAX);
+        assert_eq!(after(&mut delay, BUSY_REQUESTS, SHORT_DELAY), LONG_DELAY);
+        assert_eq!(after(&mut delay, 1, STEADY_GAP_MAX), SHORT_DELAY);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_read_at_a_follower_ends_the_delay_of_steady_writes() {
+        let mut delay = CommitDelay::new(Arc::default());
+        delay.needs.note_proposal(true);
+        after(&mut delay, BUSY_REQUESTS, SLOW_GAP);
+        let mut timer = delay.timer().expect("entries were sent");
+        assert!(timer.as_mut().now_or_never().is_none());
+
+        delay.needs.note_read(delay.last.expect("entries were sent"));
+        assert!(timer.now_or_never().is_some());
+        assert_eq!(after(&mut delay, 400, SLOW_GAP), SHORT_DELAY, "a request for changes may still wait");
+        assert_eq!(after(&mut delay, 400, SLOW_GAP), STEADY_DELAY_MAX);
     }
 }

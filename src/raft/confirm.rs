@@ -113,7 +113,7 @@ impl Group {
     /// Like [`Group::read_index`], but always with a heartbeat to all members. The heartbeat tells them the commit index,
     /// so they can apply the returned index without further delay.
     pub async fn read_index_for_followers(&self) -> Result<u64, ReadError> {
-        self.inner.follower_reads.note(self.inner.confirmer.clock.now());
+        self.inner.follower_needs.note_read(self.inner.confirmer.clock.now());
         self.ask_openraft().await
     }
 

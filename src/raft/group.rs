@@ -19,7 +19,7 @@ use trivet_storage::{Engine, Family, LogWriter, Lookup, Tier, log_keys};
 use trivet_wire::proto::internal as proto;
 
 use super::apply::{Applier, SnapshotFiles};
-use super::commit_delay::FollowerReads;
+use super::commit_delay::FollowerNeeds;
 use super::confirm::Confirmer;
 use super::error::{GroupError, LeaderHint, ProposeError, SnapshotError};
 use super::log::LogStore;
@@ -63,7 +63,7 @@ pub(super) struct GroupInner {
     /// Whether this replica has recently received messages from a leader.
     pub(super) leader_activity: Arc<LeaderActivity>,
     pub(super) confirmer: Confirmer,
-    pub(super) follower_reads: FollowerReads,
+    pub(super) follower_needs: Arc<FollowerNeeds>,
     /// The background tasks of the replica.
     tasks: parking_lot::Mutex<Vec<Task<()>>>,
 }
@@ -95,7 +95,7 @@ impl Group {
         let behind = BehindFlag::default();
         let confirmer = Confirmer::new(transport.clone(), clock.clone());
         let network = Network::new(shard, replica, timers, log.clone(), behind.clone(), transport, clock.clone());
-        let follower_reads = network.follower_reads.clone();
+        let follower_needs = network.follower_needs.clone();
         let raft = Raft::new(options.replica.0, config, network, log.clone(), applier)
             .await
             .map_err(|error| GroupError::Start(error.to_string()))?;
@@ -117,7 +117,7 @@ impl Group {
             behind,
             leader_activity: Arc::default(),
             confirmer,
-            follower_reads,
+            follower_needs,
             tasks: parking_lot::Mutex::default(),
         });
         *inner.tasks.lock() = vec![keeper::spawn(&inner), pulse::spawn(&inner, &clock)];
@@ -158,6 +158,14 @@ impl Group {
     /// Successive calls are logged in call order, even if earlier proposals are still in flight. Dropping the future
     /// does not withdraw the proposal: its outcome is then unknown.
     pub async fn propose(&self, payload: Bytes) -> Result<Outcomes, ProposeError> {
+        self.propose_as(payload, false).await
+    }
+
+    /// Like [`Group::propose`]. Followers without readers may apply a routine proposal a fraction of a second late.
+    #[doc(hidden)]
+    pub async fn propose_as(&self, payload: Bytes, is_routine: bool) -> Result<Outcomes, ProposeError> {
+        self.inner.follower_needs.note_proposal(is_routine);
+
         // Without `unconstrained`, tokio's cooperative scheduling could make openraft's queue appear to be full, and a
         // later proposal could overtake this one.
         match tokio::task::unconstrained(self.inner.raft.client_write(Command(payload))).await {

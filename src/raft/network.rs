@@ -39,7 +39,7 @@ use trivet_base::types::{NodeId, ReplicaId, ShardId};
 use trivet_wire::proto::internal as proto;
 
 use super::apply::SnapshotFiles;
-use super::commit_delay::{CommitDelay, FollowerReads};
+use super::commit_delay::{CommitDelay, FollowerNeeds};
 use super::log::LogStore;
 use super::options::Timers;
 use super::transport::{Kind, Outgoing, Transport, TransportError};
@@ -84,7 +84,7 @@ pub struct Network {
     log: LogStore,
     behind: BehindFlag,
     /// Says whether followers need the commit index soon.
-    pub follower_reads: FollowerReads,
+    pub follower_needs: Arc<FollowerNeeds>,
     transport: Arc<dyn Transport>,
     clock: Clock,
 }
@@ -100,8 +100,8 @@ impl Network {
         transport: Arc<dyn Transport>,
         clock: Clock,
     ) -> Network {
-        let follower_reads = FollowerReads::default();
-        Network { group, from, timers, log, behind, follower_reads, transport, clock }
+        let follower_needs = Arc::default();
+        Network { group, from, timers, log, behind, follower_needs, transport, clock }
     }
 }
 
@@ -301,7 +301,7 @@ impl NetStreamAppend<TypeConfig> for ReplicaClient {
             timer: None,
             ended: false,
             has_matched: false,
-            commit_delay: CommitDelay::default(),
+            commit_delay: CommitDelay::new(self.network.follower_needs.clone()),
             commit_notice: None,
         });
         std::future::ready(Ok(stream)).boxed()
@@ -364,9 +364,9 @@ impl<S: Stream<Item = AppendRequest> + Unpin> AppendStream<S> {
         let timer = self.commit_notice.take().map(|(_, timer)| timer);
         if !request.entries.is_empty() {
             self.commit_delay.note_entries(self.peer.network.clock.now());
-        } else if let Some(delay) = self.commit_delay.next(&self.peer.network.follower_reads) {
+        } else if let Some(timer) = timer.or_else(|| self.commit_delay.timer()) {
             // A later commit index replaces the earlier one, but does not restart the timer.
-            self.commit_notice = Some((request, timer.unwrap_or_else(|| Box::pin(runtime::sleep(delay)))));
+            self.commit_notice = Some((request, timer));
             return;
         }
         self.send(request);

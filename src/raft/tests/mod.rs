@@ -2,6 +2,7 @@
 //! stall or die, and a network whose links can fail. All tests run in simulated time.
 
 mod confirm;
+mod frames;
 mod hazards;
 mod initial_state;
 mod load;
@@ -363,6 +364,8 @@ struct Faults {
     only_confirmations: Option<NodeId>,
     /// The number of direct confirmations that were sent.
     confirmations: u64,
+    /// The number of all requests that were sent.
+    frames: u64,
 }
 
 /// A response that has arrived and is held back.
@@ -430,6 +433,7 @@ impl Transport for Link {
             }
             let confirms = frame.kind == Kind::Append && codec::decode_confirmation(frame.payload.clone()).is_some();
             faults.confirmations += u64::from(confirms);
+            faults.frames += 1;
             let is_filtered = faults.only_confirmations.is_some_and(|node| node == to || (node == me && !confirms));
             if is_filtered || faults.cut.contains(&(me, to)) {
                 let _ = sender.send(unreachable());

@@ -184,8 +184,11 @@ pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc:
             writer.note_crowd(answers.len());
         }
 
+        // Every node follows the catalog through its own replica.
+        let is_routine = group.shard() != ShardId::SYSTEM && has_only_plain_writes(&proposal);
+
         // Only one proposal is in flight. The commands that arrive during this wait form the next one.
-        let outcomes = group.propose(proposal::encode(&proposal)).await;
+        let outcomes = group.propose_as(proposal::encode(&proposal), is_routine).await;
         for canary in canaries {
             let _ = canary.send(outcomes.as_ref().map(|_| Outcome::default()).map_err(refusal));
         }
@@ -202,6 +205,17 @@ async fn yield_to_writers<T>(queue: &mpsc::Receiver<T>) {
             return;
         }
     }
+}
+
+/// Whether a proposal has only writes outside of transactions. Followers may wait for all other entries without asking
+/// their leader, for example for a split, the end of a lock or the update of a view.
+fn has_only_plain_writes(proposal: &log::Proposal) -> bool {
+    if !proposal.pieces.is_empty() {
+        return proposal.pieces.iter().all(|piece| piece.proposal.as_ref().is_some_and(has_only_plain_writes));
+    }
+
+    let is_plain = |command: &log::Command| !command.operations.is_empty() && command.step.is_none();
+    !proposal.commands.is_empty() && proposal.commands.iter().all(is_plain)
 }
 
 /// The histograms of proposals. A proposer looks them up in the registry only once.
@@ -569,5 +583,21 @@ mod tests {
         let (proposal, answers) = waiting.gather(Timestamp::ZERO, Clock::system().now());
         assert!(proposal.exchange.is_some() && proposal.pieces.is_empty() && answers.len() == 1);
         assert_eq!(next(&mut waiting), [(2, 1)]);
+    }
+
+    #[test]
+    fn any_other_entry_beside_plain_writes_makes_a_proposal_urgent_for_followers() {
+        let put = || log::Command { operations: vec![log::Operation::default()], ..log::Command::default() };
+        let is_plain_with = |other: &dyn Fn() -> PendingKind| {
+            let mut waiting = ProposerQueues::default();
+            let _put = queue(&mut waiting, &shard_queue(1, true), || PendingKind::Command(put()), 1, 1);
+            let _other = queue(&mut waiting, &shard_queue(2, true), other, 1, 1);
+            has_only_plain_writes(&waiting.gather(Timestamp::ZERO, Clock::system().now()).0)
+        };
+
+        assert!(is_plain_with(&|| PendingKind::Command(put())));
+        assert!(!is_plain_with(&|| PendingKind::Command(log::Command { step: Some(Box::default()), ..put() })));
+        assert!(!is_plain_with(&|| PendingKind::Command(log::Command { fence: 1, ..log::Command::default() })));
+        assert!(!is_plain_with(&|| PendingKind::Checksum(1)));
     }
 }
