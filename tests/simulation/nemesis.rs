@@ -23,6 +23,8 @@ use super::{cuts, links, names, shop, transactions, views, zones};
 
 /// Interval between two checks of the invariants.
 const LOOK_EVERY: Duration = Duration::from_millis(25);
+/// How often a run repeats the requests that end its drains.
+pub const DRAINS_ENDED_EVERY: Duration = Duration::from_secs(10);
 /// Maximum shift of a wall clock, in hours.
 const HOURS_MAX: u64 = 30;
 const HOUR_MS: i64 = 3_600_000;
@@ -595,6 +597,15 @@ impl Nemesis {
                 report.count("moves");
             }
         });
+    }
+
+    /// Lets this much time pass after the faults. It also ends the drains whose requests arrive only now.
+    pub async fn pass_without_drains(&mut self, cluster: &mut Cluster, watch: &mut Watch, time: Duration) {
+        let until = now() + time;
+        while now() < until && self.report.goes_on() {
+            self.end_drains(cluster);
+            self.pass(cluster, watch, DRAINS_ENDED_EVERY.min(until - now())).await;
+        }
     }
 
     /// Asks again for the end of each drain. The node that got the first request may have crashed with it.

@@ -23,7 +23,7 @@ use super::follow::Follower;
 use super::invariants::{self, Watch};
 use super::links::stage::Linking;
 use super::names::{self, Renaming};
-use super::nemesis::Nemesis;
+use super::nemesis::{DRAINS_ENDED_EVERY, Nemesis};
 use super::network::Network;
 use super::oracle::{self, Clocks, Found, Versions};
 use super::owners;
@@ -44,8 +44,6 @@ const FORMED_WITHIN: Duration = Duration::from_secs(60);
 const GATHERED_WITHIN: Duration = Duration::from_secs(8);
 /// Time limit, after the faults are repaired, for every node to be ready and every shard to have a leader.
 const RECOVERED_WITHIN: Duration = Duration::from_secs(40);
-/// How often a run that has not recovered repeats the requests that end its drains.
-const DRAINS_ENDED_EVERY: Duration = Duration::from_secs(10);
 /// Time limit for the replicas to become equal.
 const CONVERGED_WITHIN: Duration = Duration::from_secs(40);
 /// Calls per client that a repaired cluster must answer at the first attempt.

@@ -158,9 +158,8 @@ pub async fn phases(seed: u64, plan: &Plan, cut_plan: &CutPlan, report: &Report)
         nemesis.heal(&mut cluster);
         stop.cancel();
         recover(&mut cluster, &mut watch, &mut nemesis, report).await?;
-        nemesis.end_drains(&cluster);
         recovered.cancel();
-        nemesis.pass(&mut cluster, &mut watch, DONE_WITHIN).await;
+        nemesis.pass_without_drains(&mut cluster, &mut watch, DONE_WITHIN).await;
         Err("the views do not catch up after the faults".to_owned())
     };
     let work = async {

@@ -134,9 +134,8 @@ pub async fn phases(seed: u64, plan: &Plan, owner_plan: &OwnerPlan, report: &Rep
 
         nemesis.heal(&mut cluster);
         recover(&mut cluster, &mut watch, &mut nemesis, report).await?;
-        nemesis.end_drains(&cluster);
         recovered.cancel();
-        nemesis.pass(&mut cluster, &mut watch, DONE_WITHIN).await;
+        nemesis.pass_without_drains(&mut cluster, &mut watch, DONE_WITHIN).await;
         Err("the views, the notices or the family do not come to rest after the faults".to_owned())
     };
     let work = async {
