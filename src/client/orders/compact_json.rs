@@ -4,6 +4,10 @@
 
 /// Maximum number of nested objects and lists in a skipped value.
 const DEPTH_MAX: usize = 16;
+/// The lowest bit of each byte in a word.
+const LOW_BITS: u64 = u64::from_le_bytes([1; 8]);
+/// The highest bit of each byte in a word.
+const HIGH_BITS: u64 = LOW_BITS << 7;
 
 /// A position in a JSON text. It is unspecified after a method has returned `None`.
 pub(super) struct CompactJson<'a> {
@@ -49,7 +53,7 @@ impl<'a> CompactJson<'a> {
     /// Reads a string, and returns it without its quotes.
     pub(super) fn string(&mut self) -> Option<&'a str> {
         let start = self.after("\"")?.at;
-        self.at += self.rest().iter().position(|&byte| matches!(byte, b'"' | b'\\' | 0..0x20))?;
+        self.at += count_plain_bytes(self.rest());
         let string = self.since(start)?;
         self.skip("\"").then_some(string)
     }
@@ -105,8 +109,65 @@ impl<'a> CompactJson<'a> {
     }
 
     fn skip_digits(&mut self) -> Option<()> {
-        let count = self.rest().iter().take_while(|byte| byte.is_ascii_digit()).count();
+        let count = count_digits(self.rest());
         self.at += count;
         (count > 0).then_some(())
+    }
+}
+
+/// The number of bytes before the first quote, backslash or control character.
+#[inline]
+fn count_plain_bytes(bytes: &[u8]) -> usize {
+    let below = |word: u64, limit: u64| word.wrapping_sub(LOW_BITS * limit) & !word;
+    let equal = |word: u64, byte: u8| below(word ^ (LOW_BITS * u64::from(byte)), 1);
+    count_unmarked(bytes, |word| below(word, 0x20) | equal(word, b'"') | equal(word, b'\\'))
+}
+
+/// The number of leading digits.
+#[inline]
+fn count_digits(bytes: &[u8]) -> usize {
+    count_unmarked(bytes, |word| {
+        let values = word ^ (LOW_BITS * u64::from(b'0'));
+        values | values.wrapping_add(LOW_BITS * (0x80 - 10))
+    })
+}
+
+/// Counts the bytes before the first marked one, eight at a time. `mark` gets a little-endian word, and marks a byte by
+/// its highest bit. It must mark zero, which pads the last word. Carries may mark further bytes after the first.
+#[inline(always)]
+fn count_unmarked(bytes: &[u8], mark: impl Fn(u64) -> u64) -> usize {
+    let unmarked = |word: u64| (mark(word) & HIGH_BITS).trailing_zeros() as usize / 8;
+
+    let mut rest = bytes;
+    while let Some((word, later)) = rest.split_first_chunk::<8>() {
+        let count = unmarked(u64::from_le_bytes(*word));
+        if count < 8 {
+            return bytes.len() - rest.len() + count;
+        }
+        rest = later;
+    }
+
+    let last = rest.iter().rfold(0_u64, |word, &byte| (word << 8) | u64::from(byte));
+    bytes.len() - rest.len() + unmarked(last)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn counting_by_words_agrees_with_counting_by_bytes() {
+        for filler in [b' ', b'#', b'0', b'9', b']', 0xFF] {
+            for (at, byte) in (0..19_usize).flat_map(|at| (0..=u8::MAX).map(move |byte| (at, byte))) {
+                let mut text = [filler; 19];
+                text[at] = byte;
+
+                for bytes in [&text[..at], &text[..=at], &text[..]] {
+                    let plain = bytes.iter().take_while(|&&byte| !matches!(byte, b'"' | b'\\' | 0..0x20)).count();
+                    let digits = bytes.iter().take_while(|byte| byte.is_ascii_digit()).count();
+                    assert_eq!((count_plain_bytes(bytes), count_digits(bytes)), (plain, digits), "{bytes:?}");
+                }
+            }
+        }
     }
 }
