@@ -5,7 +5,7 @@
 
 use bytes::{BufMut, Bytes};
 use prost::Message;
-use prost::encoding::{WireType, encode_key, encode_varint};
+use prost::encoding::WireType;
 use tonic::Status;
 use tonic::codec::{BufferSettings, Codec, EncodeBuf, Encoder};
 use tonic_prost::ProstDecoder;
@@ -32,8 +32,8 @@ impl FieldWriter {
             return;
         }
 
-        encode_key(field, WireType::LengthDelimited, &mut self.0);
-        encode_varint(length as u64, &mut self.0);
+        self.push_key(field, WireType::LengthDelimited);
+        self.push_varint(length as u64);
         for part in parts {
             self.0.extend_from_slice(part.as_bytes());
         }
@@ -43,8 +43,8 @@ impl FieldWriter {
     #[inline]
     pub fn varint(&mut self, field: u32, value: u64) {
         if value != 0 {
-            encode_key(field, WireType::Varint, &mut self.0);
-            encode_varint(value, &mut self.0);
+            self.push_key(field, WireType::Varint);
+            self.push_varint(value);
         }
     }
 
@@ -52,7 +52,7 @@ impl FieldWriter {
     #[inline]
     pub fn fixed64(&mut self, field: u32, value: u64) {
         if value != 0 {
-            encode_key(field, WireType::SixtyFourBit, &mut self.0);
+            self.push_key(field, WireType::SixtyFourBit);
             self.0.put_u64_le(value);
         }
     }
@@ -65,7 +65,7 @@ impl FieldWriter {
     /// Writes a message with the fields that `write` adds. If that returns `None`, nothing is written.
     pub fn nested<T>(&mut self, field: u32, write: impl FnOnce(&mut FieldWriter) -> Option<T>) -> Option<T> {
         let start = self.0.len();
-        encode_key(field, WireType::LengthDelimited, &mut self.0);
+        self.push_key(field, WireType::LengthDelimited);
         let mut length_at = self.0.len();
         self.0.push(0);
 
@@ -84,6 +84,21 @@ impl FieldWriter {
         }
         self.0[length_at] = length as u8;
         Some(result)
+    }
+
+    #[inline(always)]
+    fn push_key(&mut self, field: u32, wire_type: WireType) {
+        self.push_varint((u64::from(field) << 3) | (wire_type as u64));
+    }
+
+    /// Nearly all keys and lengths take one byte. prost's function is not inlined, and would cost a call for each.
+    #[inline(always)]
+    fn push_varint(&mut self, mut value: u64) {
+        while value >= 0x80 {
+            self.0.push((value as u8) | 0x80);
+            value >>= 7;
+        }
+        self.0.push(value as u8);
     }
 }
 
