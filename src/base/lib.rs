@@ -7,6 +7,7 @@
 
 pub mod access;
 pub mod catalog;
+pub mod compact_json;
 pub mod document;
 pub mod fingerprint;
 pub mod keyspace;

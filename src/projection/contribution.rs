@@ -190,7 +190,9 @@ impl Contributor {
     fn passing_elements<'a>(&self, input: &SourceRow<'a>) -> Result<Option<Vec<Element<'a>>>> {
         let mut condition = match &self.filter {
             Some(filter) if filter.uses_item() => filter.run_on(input.key, input.document)?,
-            Some(filter) if !filter.passes(input.key, input.document)? => return Ok(None),
+            Some(filter) if !filter.passes_parsed(input.key, input.document, input.fields.document())? => {
+                return Ok(None);
+            }
             _ => return input.fields.elements().map(Some),
         };
 

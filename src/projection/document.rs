@@ -6,6 +6,7 @@ use std::fmt;
 use serde::Deserialize;
 use serde::de::{Deserializer, MapAccess, Visitor};
 use serde_json::value::RawValue;
+use trivet_base::compact_json::CompactJson;
 
 /// Number of fields for which a document reserves memory at once.
 const FIELDS_USUAL: usize = 16;
@@ -14,7 +15,8 @@ const FIELDS_USUAL: usize = 16;
 #[derive(Default)]
 pub struct Document<'a> {
     /// The fields in the order of the text. A view reads few of them, so searching costs less than hashing all names.
-    fields: Vec<(Text<'a>, &'a RawValue)>,
+    fields: Vec<(Text<'a>, &'a str)>,
+    compact_text: Option<&'a str>,
 }
 
 /// A JSON string, such as the name of a field. It is copied only if it contains an escape sequence.
@@ -39,10 +41,10 @@ impl<'de> Visitor<'de> for DocumentVisitor {
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Document<'de>, A::Error> {
         let mut fields = Vec::with_capacity(FIELDS_USUAL);
-        while let Some(field) = map.next_entry()? {
-            fields.push(field);
+        while let Some((name, value)) = map.next_entry::<Text<'de>, &'de RawValue>()? {
+            fields.push((name, value.get()));
         }
-        Ok(Document { fields })
+        Ok(Document { fields, compact_text: None })
     }
 }
 
@@ -63,18 +65,36 @@ impl<'a> Document<'a> {
     /// Parses a document; an error if it is not a JSON object.
     pub fn parse(value: &'a [u8]) -> Result<Document<'a>, String> {
         // One check of the whole text is faster than the parser's check of each name and value.
-        let document = std::str::from_utf8(value).ok().and_then(|text| serde_json::from_str(text).ok());
+        let text = std::str::from_utf8(value).ok();
+        let document = text.and_then(|text| Document::parse_compact(text).or_else(|| serde_json::from_str(text).ok()));
         document.ok_or_else(|| "it is no JSON object".to_owned())
     }
 
-    /// The value of a field. If several fields have this name, the last one counts.
-    pub fn field(&self, name: &str) -> Option<&'a RawValue> {
+    fn parse_compact(text: &'a str) -> Option<Document<'a>> {
+        let mut fields = Vec::with_capacity(FIELDS_USUAL);
+        let mut json = CompactJson::new(text);
+        json.object(|json, name| {
+            let start = json.position();
+            json.skip_value()?;
+            fields.push((Text(Cow::Borrowed(name)), json.since(start)?));
+            Some(())
+        })?;
+        json.rest().is_empty().then_some(Document { fields, compact_text: Some(text) })
+    }
+
+    /// The whole text, if [`CompactJson`] has accepted it.
+    pub fn compact_text(&self) -> Option<&'a str> {
+        self.compact_text
+    }
+
+    /// The text of a field's value. If several fields have this name, the last one counts.
+    pub fn field(&self, name: &str) -> Option<&'a str> {
         self.fields.iter().rfind(|(known, _)| known.0 == name).map(|(_, value)| *value)
     }
 
     /// The name and the text of each field.
     pub fn entries(&self) -> impl Iterator<Item = (&str, &'a str)> {
-        self.fields.iter().map(|(name, value)| (&*name.0, value.get()))
+        self.fields.iter().map(|(name, value)| (&*name.0, *value))
     }
 
     /// The text of the value at a path, as written; `None` if there is no such field.
@@ -82,10 +102,10 @@ impl<'a> Document<'a> {
         let mut steps = path.split('.');
         let mut found = self.field(steps.next()?)?;
         for step in steps {
-            let inner: Document<'a> = serde_json::from_str(found.get()).ok()?;
+            let inner: Document<'a> = serde_json::from_str(found).ok()?;
             found = inner.field(step)?;
         }
-        Some(found.get())
+        Some(found)
     }
 }
 
@@ -179,6 +199,23 @@ mod tests {
             assert!(Document::parse(bad.as_bytes()).is_err(), "{bad}");
         }
         assert!(Document::parse(b"{\"a\":[\"\xff\"]}").is_err() && Document::parse(br#"{"\ud800":1}"#).is_err());
+    }
+
+    #[test]
+    fn every_small_edit_of_a_compact_document_is_read_as_the_full_parser_reads_it() {
+        const TEXT: &str = r#"{"a":"x y","":-0.50,"b":[10,{"c":null},[],{}],"a":true}"#;
+        assert_eq!(Document::parse(TEXT.as_bytes()).expect("a document").compact_text(), Some(TEXT));
+
+        let entries = |document: Document<'_>| format!("{:?}", document.entries().collect::<Vec<_>>());
+        for at in 0..=TEXT.len() {
+            for inserted in "| |\n|0|-|.|e1|,|:|\"|\\|\\u0061|{|}|[|]|ü|null".split('|') {
+                for end in [at, TEXT.len().min(at + 1)] {
+                    let text = [&TEXT[..at], inserted, &TEXT[end..]].concat();
+                    let expected = serde_json::from_str::<Document<'_>>(&text).ok().map(entries);
+                    assert_eq!(Document::parse(text.as_bytes()).ok().map(entries), expected, "{text}");
+                }
+            }
+        }
     }
 
     #[test]

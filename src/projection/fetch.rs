@@ -308,7 +308,7 @@ impl FetchPage<'_> {
         }
 
         for (name, inner) in &shape.fields {
-            let Some(value) = document.field(name).map(RawValue::get) else { continue };
+            let Some(value) = document.field(name) else { continue };
             if value.starts_with('[') {
                 let elements: Vec<&RawValue> = serde_json::from_str(value).unwrap_or_default();
                 elements.into_iter().for_each(|element| self.find_gaps(whole, element.get(), inner, gaps));

@@ -36,7 +36,6 @@ mod amount;
 mod archive;
 mod changes;
 mod checkout;
-mod compact_json;
 mod convert;
 mod create;
 mod definitions;
@@ -91,6 +90,7 @@ pub use update::Update;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
+use trivet_base::compact_json;
 use trivet_base::runtime::{Clock, Instant};
 use trivet_base::types::{Action, Answer, Class, Error, Kind, Level, Outcome, ReadLevel, Reason, Result, Transaction};
 

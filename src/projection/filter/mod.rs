@@ -53,7 +53,7 @@ pub use self::checks::{check_functions, check_literals};
 use self::evaluation::EVALUATION;
 use self::patterns::Patterns;
 pub use self::run::FilterRun;
-use self::selection::select;
+use self::selection::{RESERVED, select};
 use self::shortcut::Shortcut;
 use self::syntax::{UsedVariables, parse, parse_with_uses, parts};
 use crate::document::Document;
@@ -311,11 +311,38 @@ impl Filter {
         self.passes_shortcut(key, value).map_or_else(|| self.run_on(key, value)?.passes(""), Ok)
     }
 
+    /// Like [`Self::passes`], for a caller that has parsed `value` as `document`.
+    pub fn passes_parsed(
+        &self,
+        key: &[u8],
+        value: &[u8],
+        document: &Document<'_>,
+    ) -> std::result::Result<bool, String> {
+        self.passes_compact(key, document).map_or_else(|| self.passes(key, value), Ok)
+    }
+
+    /// Evaluates a shortcut on the top-level fields of a compact document, without parsing it again.
+    fn passes_compact(&self, key: &[u8], document: &Document<'_>) -> Option<bool> {
+        // Only a reserved name can make a compact document unreadable (see `selection`).
+        let text = document.compact_text().filter(|text| !text.contains(RESERVED))?;
+        let text_at = |path: &[String]| match path {
+            [name] => document.field(name)?.strip_prefix('"')?.strip_suffix('"'),
+            _ => None,
+        };
+        self.shortcut_for(key, text.as_bytes())?.holds(std::str::from_utf8(key).ok()?, &text_at)
+    }
+
     /// Evaluates the condition without the interpreter. Returns `None` if the interpreter must decide.
     fn passes_shortcut(&self, key: &[u8], value: &[u8]) -> Option<bool> {
-        let shortcut = self.shortcut.as_ref().filter(|_| key.len() + value.len() <= shortcut::INPUT_BYTES_MAX)?;
+        let shortcut = self.shortcut_for(key, value)?;
         // An unreadable document is bad even if the condition uses only the key.
-        shortcut.holds(std::str::from_utf8(key).ok()?, &self.read(value)?)
+        let document = self.read(value)?;
+        let text_at = |path: &[String]| path.iter().try_fold(&document, |value, name| value.get(name))?.as_str();
+        shortcut.holds(std::str::from_utf8(key).ok()?, &text_at)
+    }
+
+    fn shortcut_for(&self, key: &[u8], value: &[u8]) -> Option<&Shortcut> {
+        self.shortcut.as_ref().filter(|_| key.len() + value.len() <= shortcut::INPUT_BYTES_MAX)
     }
 
     /// Reads a document, to evaluate the expression for its elements.

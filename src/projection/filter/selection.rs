@@ -13,7 +13,7 @@ use serde_json::{Map, Value};
 use crate::document::Text;
 
 /// `serde_json::Value` gives a special meaning to field names with this prefix.
-const RESERVED: &str = "$serde_json::";
+pub const RESERVED: &str = "$serde_json::";
 
 /// Parses only the named fields of a document, and returns them as an object. If this returns `None`, the caller must
 /// parse the whole document, which may still be valid.

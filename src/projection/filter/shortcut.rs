@@ -7,7 +7,6 @@
 //! interpreter alone decides which documents are bad.
 
 use cel::common::ast::{Expr, IdedExpr, LiteralValue, operators};
-use serde_json::Value;
 
 /// Maximum size of a key and its document together, in bytes. A shortcut counts no steps. Up to this size, even the
 /// longest expression stays below their limit: it has under 1,024 operands, and each takes at most 8,192 steps.
@@ -56,14 +55,14 @@ impl Shortcut {
         })
     }
 
-    /// Whether the condition holds. `None` if the interpreter must decide.
-    pub fn holds(&self, key: &str, document: &Value) -> Option<bool> {
+    /// Whether the condition holds. `None` if the interpreter must decide. `text_at` finds the text at a path of `doc`.
+    pub fn holds<'a>(&'a self, key: &'a str, text_at: &impl Fn(&[String]) -> Option<&'a str>) -> Option<bool> {
         Some(match self {
-            Shortcut::Equal(left, right) => left.text(key, document)? == right.text(key, document)?,
-            Shortcut::StartsWith(text, prefix) => text.text(key, document)?.starts_with(prefix.text(key, document)?),
-            Shortcut::Not(inner) => !inner.holds(key, document)?,
-            Shortcut::And(left, right) => left.holds(key, document)? && right.holds(key, document)?,
-            Shortcut::Or(left, right) => left.holds(key, document)? || right.holds(key, document)?,
+            Shortcut::Equal(left, right) => left.text(key, text_at)? == right.text(key, text_at)?,
+            Shortcut::StartsWith(text, prefix) => text.text(key, text_at)?.starts_with(prefix.text(key, text_at)?),
+            Shortcut::Not(inner) => !inner.holds(key, text_at)?,
+            Shortcut::And(left, right) => left.holds(key, text_at)? && right.holds(key, text_at)?,
+            Shortcut::Or(left, right) => left.holds(key, text_at)? || right.holds(key, text_at)?,
         })
     }
 }
@@ -83,11 +82,11 @@ impl TextOperand {
         }
     }
 
-    fn text<'a>(&'a self, key: &'a str, document: &'a Value) -> Option<&'a str> {
+    fn text<'a>(&'a self, key: &'a str, text_at: &impl Fn(&[String]) -> Option<&'a str>) -> Option<&'a str> {
         match self {
             TextOperand::Literal(text) => Some(text),
             TextOperand::Key => Some(key),
-            TextOperand::Field(path) => path.iter().try_fold(document, |value, name| value.get(name))?.as_str(),
+            TextOperand::Field(path) => text_at(path.as_slice()),
         }
     }
 }
@@ -99,6 +98,7 @@ mod tests {
     use trivet_base::types::Edition;
 
     use super::super::Filter;
+    use crate::document::Document;
 
     fn condition() -> impl Strategy<Value = String> {
         let operand = || select(vec!["key", "doc.a", "doc.a", "doc.b", "doc.c.a", "doc", "''", "'a'", "'ä'", "'1'"]);
@@ -138,6 +138,25 @@ mod tests {
         assert_eq!(filter.passes_shortcut(b"o", b"{}"), None);
     }
 
+    #[test]
+    fn only_a_document_that_may_be_unreadable_is_parsed_again() {
+        let filter = Filter::compile("doc.status == 'paid'", Edition::NEWEST).expect("an expression");
+        let passes_with = |other: &str| {
+            let text = format!(r#"{{"status":"paid","other":{other}}}"#);
+            let document = Document::parse(text.as_bytes()).expect("a document");
+            filter.passes_compact(b"o", &document)
+        };
+        assert_eq!(passes_with(r#"[{"price":1.50,"currency":"$"}]"#), Some(true));
+        assert_eq!(passes_with(r#"1,"status":"shipped""#), Some(false));
+
+        let long = "9".repeat(400);
+        let deep = ["[".repeat(130), "]".repeat(130)].concat();
+        let reserved = r#"{"$serde_json::private::RawValue":"["}"#;
+        for other in ["1e400", r#""\ud800""#, reserved, long.as_str(), deep.as_str()] {
+            assert_eq!(passes_with(other), None, "{other}");
+        }
+    }
+
     proptest! {
         #![proptest_config(ProptestConfig { cases: 300, failure_persistence: None, ..ProptestConfig::default() })]
 
@@ -151,6 +170,10 @@ mod tests {
             prop_assert!(filter.shortcut.is_some());
             for (key, document) in rows {
                 let interpreted = filter.run_on(key, document.as_bytes()).and_then(|mut run| run.passes(""));
+                if let Ok(parsed) = Document::parse(document.as_bytes()) {
+                    let passes = filter.passes_parsed(key, document.as_bytes(), &parsed);
+                    prop_assert_eq!(&passes, &interpreted, "{:?} {}", key, document);
+                }
                 prop_assert_eq!(filter.passes(key, document.as_bytes()), interpreted, "{:?} {}", key, document);
             }
         }

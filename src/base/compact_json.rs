@@ -1,42 +1,51 @@
-//! Reads compact JSON in place: JSON without white space, escape sequences and exponents.
+//! Reads compact JSON in place: JSON without white space, escape sequences, exponents, very long numbers and deep
+//! nesting.
 //!
 //! Each method returns `None` for anything else, whether or not it is valid JSON. The caller then uses the full parser.
 
 /// Maximum number of nested objects and lists in a skipped value.
 const DEPTH_MAX: usize = 16;
+/// Maximum number of digits on each side of a decimal point. Such a number is within the range of an `f64`.
+const DIGITS_MAX: usize = 64;
 /// The lowest bit of each byte in a word.
 const LOW_BITS: u64 = u64::from_le_bytes([1; 8]);
 /// The highest bit of each byte in a word.
 const HIGH_BITS: u64 = LOW_BITS << 7;
 
 /// A position in a JSON text. It is unspecified after a method has returned `None`.
-pub(super) struct CompactJson<'a> {
+pub struct CompactJson<'a> {
     text: &'a str,
     at: usize,
 }
 
 impl<'a> CompactJson<'a> {
-    pub(super) fn new(text: &'a str) -> CompactJson<'a> {
+    /// Begins at the start of a text.
+    #[inline]
+    pub fn new(text: &'a str) -> CompactJson<'a> {
         CompactJson { text, at: 0 }
     }
 
-    pub(super) fn position(&self) -> usize {
+    /// The number of bytes that were read.
+    #[inline]
+    pub fn position(&self) -> usize {
         self.at
     }
 
     /// The text between this position and the current one.
-    pub(super) fn since(&self, start: usize) -> Option<&'a str> {
+    #[inline]
+    pub fn since(&self, start: usize) -> Option<&'a str> {
         self.text.get(start..self.at)
     }
 
     /// The unread bytes.
-    pub(super) fn rest(&self) -> &'a [u8] {
+    #[inline]
+    pub fn rest(&self) -> &'a [u8] {
         &self.text.as_bytes()[self.at..]
     }
 
     /// Skips `literal` if it comes next. Inlining replaces the call of `memcmp` by a comparison with a constant.
     #[inline(always)]
-    pub(super) fn skip(&mut self, literal: &str) -> bool {
+    pub fn skip(&mut self, literal: &str) -> bool {
         let is_next = self.rest().starts_with(literal.as_bytes());
         if is_next {
             self.at += literal.len();
@@ -46,12 +55,13 @@ impl<'a> CompactJson<'a> {
 
     /// Skips `literal`, which must come next.
     #[inline(always)]
-    pub(super) fn after(&mut self, literal: &str) -> Option<&mut Self> {
+    pub fn after(&mut self, literal: &str) -> Option<&mut Self> {
         if self.skip(literal) { Some(self) } else { None }
     }
 
     /// Reads a string, and returns it without its quotes.
-    pub(super) fn string(&mut self) -> Option<&'a str> {
+    #[inline]
+    pub fn string(&mut self) -> Option<&'a str> {
         let start = self.after("\"")?.at;
         self.at += count_plain_bytes(self.rest());
         let string = self.since(start)?;
@@ -59,7 +69,8 @@ impl<'a> CompactJson<'a> {
     }
 
     /// Reads a number without a sign, as it is written.
-    pub(super) fn number(&mut self) -> Option<&'a str> {
+    #[inline]
+    pub fn number(&mut self) -> Option<&'a str> {
         let start = self.at;
         if !self.skip("0") {
             self.skip_digits()?;
@@ -71,12 +82,21 @@ impl<'a> CompactJson<'a> {
     }
 
     /// Reads a list. `element` reads each of its elements.
-    pub(super) fn list(&mut self, element: impl FnMut(&mut Self) -> Option<()>) -> Option<()> {
+    pub fn list(&mut self, element: impl FnMut(&mut Self) -> Option<()>) -> Option<()> {
         self.after("[")?.members("]", element)
     }
 
+    /// Reads an object. `field` gets the name of each field, and reads its value.
+    pub fn object(&mut self, mut field: impl FnMut(&mut Self, &'a str) -> Option<()>) -> Option<()> {
+        self.after("{")?.members("}", |json| {
+            let name = json.string()?;
+            field(json.after(":")?, name)
+        })
+    }
+
     /// Checks and skips any value.
-    pub(super) fn skip_value(&mut self) -> Option<()> {
+    #[inline]
+    pub fn skip_value(&mut self) -> Option<()> {
         self.skip_nested(DEPTH_MAX)
     }
 
@@ -86,10 +106,7 @@ impl<'a> CompactJson<'a> {
             b'0'..=b'9' => self.number().map(|_| ()),
             b'-' => self.after("-")?.number().map(|_| ()),
             b'[' => self.list(|json| json.skip_nested(depth.checked_sub(1)?)),
-            b'{' => self.after("{")?.members("}", |json| {
-                json.string()?;
-                json.after(":")?.skip_nested(depth.checked_sub(1)?)
-            }),
+            b'{' => self.object(|json, _| json.skip_nested(depth.checked_sub(1)?)),
             _ => (self.skip("null") || self.skip("true") || self.skip("false")).then_some(()),
         }
     }
@@ -108,10 +125,11 @@ impl<'a> CompactJson<'a> {
         }
     }
 
+    #[inline]
     fn skip_digits(&mut self) -> Option<()> {
         let count = count_digits(self.rest());
         self.at += count;
-        (count > 0).then_some(())
+        (1..=DIGITS_MAX).contains(&count).then_some(())
     }
 }
 
