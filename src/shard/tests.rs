@@ -1,6 +1,7 @@
 //! Tests the promises of the state machine, on the in-memory engine.
 
 mod cold_keys;
+mod first_keys;
 pub(crate) mod heap;
 mod work;
 

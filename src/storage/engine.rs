@@ -206,6 +206,14 @@ pub trait Engine: Reader {
     /// Applies a batch atomically and appends it to the write-ahead log, without making it durable.
     fn write(&self, batch: Batch) -> Result<()>;
 
+    /// Like [`Engine::write`], and caches the rows of the encoded keys in `created`. These keys must have no stored
+    /// version yet. If there are any, they and the batch must be sorted by key.
+    #[doc(hidden)]
+    fn write_and_cache(&self, batch: Batch, created: &[Bytes]) -> Result<()> {
+        let _ = created;
+        self.write(batch)
+    }
+
     /// Makes everything written so far durable. After an error, all later writes and syncs fail too, so that the log
     /// writer ends the process.
     fn sync(&self) -> Result<()>;

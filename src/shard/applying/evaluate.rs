@@ -18,7 +18,7 @@ use trivet_storage as storage;
 use trivet_storage::mvcc::Version;
 
 use crate::applying::outcomes::Verdict;
-use crate::applying::scratch::{Scratch, run_step};
+use crate::applying::scratch::{Scratch, is_settled, run_step};
 use crate::applying::work_limits::CommandWork;
 use crate::proposing::command::WriteSettings;
 
@@ -35,6 +35,17 @@ pub struct Evaluated {
     pub new_ttls: HashSet<Bytes>,
     /// The earliest expiry of a value that the command has read. From then on, the command could have another effect.
     pub valid_until_ms: Option<u64>,
+    /// The command's first key, if the command has found no version of it and writes one. Its row enters the row cache,
+    /// because every replica will probably test it again. Further keys are often markers that no command reads again.
+    /// Replicas differ in their settled versions, so only caches may use this.
+    pub created_key: Option<Bytes>,
+}
+
+impl Evaluated {
+    /// Effects that rely on no stored value, and start no time to live.
+    fn plain(verdict: Verdict, versions: Vec<(Bytes, Version)>) -> Evaluated {
+        Evaluated { verdict, versions, new_ttls: HashSet::new(), valid_until_ms: None, created_key: None }
+    }
 }
 
 /// Why the evaluation of a command ends early.
@@ -66,6 +77,9 @@ struct CommandEvaluation<'a, 'b> {
     valid_until_ms: Option<u64>,
     work: CommandWork,
     field_tests: HashMap<&'a [u8], FieldTests<'a>>,
+    first_key: Option<&'a Bytes>,
+    /// Whether a lookup has found no version of `first_key`.
+    is_first_key_new: bool,
 }
 
 /// The conditions on the fields of one document, which share one scan of it.
@@ -109,7 +123,7 @@ pub fn evaluate(
         && settings.default_ttls.is_empty()
     {
         let versions = vec![(operation.key.clone(), put(value.clone(), None, timestamp))];
-        return Ok(Evaluated { verdict: Ok(outcome), versions, new_ttls: HashSet::new(), valid_until_ms: None });
+        return Ok(Evaluated::plain(Ok(outcome), versions));
     }
 
     let mut evaluation = CommandEvaluation {
@@ -123,6 +137,8 @@ pub fn evaluate(
         valid_until_ms: None,
         work: CommandWork::default(),
         field_tests: FieldTests::by_key(&write.conditions),
+        first_key: write.keys().next(),
+        is_first_key_new: false,
     };
 
     // An unmet condition or bound reports its index: the operations are numbered after the conditions.
@@ -146,9 +162,10 @@ pub fn evaluate(
         })
     });
 
+    let created_key = evaluation.created_key();
     let CommandEvaluation { versions, new_ttls, valid_until_ms, .. } = evaluation;
     let verdict = match ended {
-        Ok(()) => return Ok(Evaluated { verdict: Ok(outcome), versions, new_ttls, valid_until_ms }),
+        Ok(()) => return Ok(Evaluated { verdict: Ok(outcome), versions, new_ttls, valid_until_ms, created_key }),
         Err(EarlyEnd::Unmet(current)) => {
             let observed = Some(Observed { condition: done, current });
             Ok(Outcome { applied: false, timestamp, integers: Vec::new(), observed })
@@ -156,7 +173,7 @@ pub fn evaluate(
         Err(EarlyEnd::Refused(error)) => Err(error),
         Err(EarlyEnd::Storage(error)) => return Err(error),
     };
-    Ok(Evaluated { verdict, versions: Vec::new(), new_ttls: HashSet::new(), valid_until_ms: None })
+    Ok(Evaluated::plain(verdict, Vec::new()))
 }
 
 impl CommandEvaluation<'_, '_> {
@@ -278,10 +295,24 @@ impl CommandEvaluation<'_, '_> {
     fn newest(&mut self, key: &Bytes) -> Result<Option<Version>, EarlyEnd> {
         let newest = match self.place_of(key) {
             Some(at) => Some(self.versions[at].1.clone()),
-            None => self.scratch.newest(key, Timestamp::MAX, (self.horizon)(key)).map_err(EarlyEnd::Storage)?,
+            None => self.look_up(key).map_err(EarlyEnd::Storage)?,
         };
         self.count_read(newest.as_ref());
         Ok(newest)
+    }
+
+    /// The newest version of a key before this command.
+    fn look_up(&mut self, key: &Bytes) -> storage::Result<Option<Version>> {
+        let found = self.scratch.newest_with_settled(key, Timestamp::MAX)?;
+        if self.first_key == Some(key) {
+            self.is_first_key_new = found.is_none();
+        }
+        Ok(found.filter(|version| !is_settled(version, (self.horizon)(key))))
+    }
+
+    fn created_key(&mut self) -> Option<Bytes> {
+        let key = self.first_key.filter(|_| self.is_first_key_new)?;
+        self.place_of(key).map(|_| key.clone())
     }
 
     fn count_read(&mut self, version: Option<&Version>) {

@@ -45,6 +45,8 @@ pub(crate) struct ApplyBatch<'a> {
     pub recent: &'a mut RecentOutcomes,
     pub scratch: Scratch<'a>,
     pub batch: Batch,
+    /// The encoded keys without stored versions whose rows in `batch` enter the row cache.
+    pub created: Vec<Bytes>,
     /// Changes to the set of replicas on this node.
     pub events: Vec<ReplicaEvent>,
     /// Changes that belong in `batch`. Only planted faults use this field, to write them in a second batch.
@@ -327,7 +329,7 @@ impl Ledger {
         }
 
         let timestamp = self.advance(proposal.stamped);
-        let Evaluated { verdict, versions, .. } = self.evaluate(command, timestamp, work)?;
+        let Evaluated { verdict, versions, created_key, .. } = self.evaluate(command, timestamp, work)?;
         if let Err(refusal) = self.check_permits(&versions, &mut work.scratch)? {
             return Ok(Err(refusal));
         }
@@ -336,6 +338,7 @@ impl Ledger {
         let carry = proposal.versions_carry_outcomes && outcomes::is_carried(write, timestamp);
         let origin = write.request.filter(|_| carry).map(|request| Origin { request, fingerprint });
         self.store_versions(timestamp, versions, origin.as_ref(), work)?;
+        work.created.extend(created_key);
         let record = OutcomeRecord { fingerprint, decided: timestamp, verdict: verdict.clone() };
         self.store_outcome(anchor, write.request, record, carry, work)?;
         Ok(verdict)

@@ -96,6 +96,7 @@ impl ShardMachine {
             recent: &mut recent,
             scratch: Scratch::prefetching(&self.engine, &planner),
             batch: Batch::new(),
+            created: Vec::new(),
             events: Vec::new(),
             late: Batch::new(),
             commands: 0,
@@ -124,7 +125,7 @@ impl ShardMachine {
             }
         }
 
-        let ApplyBatch { mut batch, events, mut late, commands, scratch, recent, .. } = work;
+        let ApplyBatch { mut batch, mut created, events, mut late, commands, scratch, recent, .. } = work;
         let is_full = scratch.is_full();
         drop(scratch);
 
@@ -138,9 +139,10 @@ impl ShardMachine {
             guests.put_states(if planted::is(Bug::TornGuests) { &mut late } else { &mut batch });
         }
 
-        // Sorted keys are inserted into RocksDB's memtable in fewer steps.
+        // Sorted keys are inserted into RocksDB's memtable in fewer steps, and `write_and_cache` requires them.
         batch.changes.sort_by(|a, b| a.key().cmp(b.key()));
-        run_step(is_full, || engine.write(batch))?;
+        created.sort_unstable();
+        run_step(is_full, || engine.write_and_cache(batch, &created))?;
         if !late.is_empty() {
             engine.write(late)?;
         }

@@ -83,14 +83,19 @@ impl<'a> Scratch<'a> {
         at: Timestamp,
         horizon: Timestamp,
     ) -> storage::Result<Option<Version>> {
+        Ok(self.newest_with_settled(key, at)?.filter(|version| !is_settled(version, horizon)))
+    }
+
+    /// Like [`Scratch::newest`], but also finds settled versions. Replicas differ in these, so only caches may use them.
+    pub(crate) fn newest_with_settled(&mut self, key: &Bytes, at: Timestamp) -> storage::Result<Option<Version>> {
         self.index();
         if let Some(versions) = self.found.get(key)
             && let Some(version) = versions.iter().rfind(|version| version.timestamp <= at)
         {
-            return Ok(Some(version.clone()).filter(|version| !is_settled(version, horizon)));
+            return Ok(Some(version.clone()));
         }
 
-        Ok(self.reader.newest(key, at)?.filter(|version| !is_settled(version, horizon)))
+        self.reader.newest(key, at)
     }
 }
 

@@ -125,6 +125,7 @@ impl Ledger {
             versions.iter_mut().for_each(|(_, written)| written.timestamp = at);
             ledger.store_versions(at, versions, None, work)?;
         }
+        work.created.extend(evaluated.created_key);
 
         // The owner of the first key stores the outcome, as the coordinator of two phases does.
         let record = OutcomeRecord { fingerprint, decided: version, verdict: evaluated.verdict.clone() };

@@ -149,6 +149,7 @@ impl Ledger {
 
             // This is the commit. The record lets the other shards finish, even if the driver fails now.
             self.store_versions(version, evaluated.versions, None, work)?;
+            work.created.extend(evaluated.created_key);
             if !planted::is(Bug::DecisionForgotten) {
                 let decision = Decision { attempt: attempt.clone(), version, locked: decide.locked.clone() };
                 self.state.pending.commit(decision, &mut work.batch);

@@ -310,6 +310,10 @@ impl Reader for Rocks {
 
 impl Engine for Rocks {
     fn write(&self, batch: Batch) -> Result<()> {
+        self.write_and_cache(batch, &[])
+    }
+
+    fn write_and_cache(&self, batch: Batch, created: &[Bytes]) -> Result<()> {
         if batch.is_empty() {
             return Ok(());
         }
@@ -337,7 +341,7 @@ impl Engine for Rocks {
 
         let written = self.db().write_opt(writes, &self.writes);
         PACER.written(bytes);
-        self.rows.written(&batch);
+        self.rows.written(&batch, created);
         match written {
             Ok(()) => self.live_keys.written(&batch),
             Err(_) => self.live_keys.clear(),

@@ -7,8 +7,9 @@
 //! - A reader that does not find its key in the cache notes the key's write counter. Then it reads RocksDB.
 //! - A writer first writes to RocksDB. Then it raises the counter. A reader that finds the counter raised does not store
 //!   its result, which may be older than the write.
-//! - If the key is cached, the writer stores the new row. Other rows are not cached when they are written, because many
-//!   are never read, and most are read on only one of their replicas.
+//! - If the key is cached, the writer stores the new row. It also stores the rows that its caller names as *created*:
+//!   their keys had no version, so RocksDB has no newer one. Other rows are not cached when they are written, because
+//!   many are never read, and most are read on only one of their replicas.
 //!
 //! If the newest version of a key is a deletion or has expired, compaction can remove it from RocksDB while it stays in
 //! this cache. That changes no response, because readers treat such a version like a missing key.
@@ -121,11 +122,20 @@ impl RowCache {
     }
 
     /// Updates the cache after RocksDB has written this batch. The write may return only after this call.
-    pub(super) fn written(&self, batch: &Batch) {
+    /// `created` has the encoded keys whose rows enter the cache, in the order of the batch.
+    pub(super) fn written(&self, batch: &Batch, created: &[Bytes]) {
+        // Only the first change of a created key adds its row. Further changes treat it like any cached row.
+        let mut created = created.iter().peekable();
         for change in &batch.changes {
             match change {
-                Mutation::Put(Family::Data, key, stored) => self.change(key, Some(stored)),
-                Mutation::Delete(Family::Data, key) => self.change(key, None),
+                Mutation::Put(Family::Data, key, stored) => {
+                    let is_created = created.next_if(|encoded| encoded[..] == *version::prefix(key)).is_some();
+                    self.put_version(key, stored, is_created);
+                }
+                Mutation::Delete(Family::Data, key) => {
+                    let prefix = version::prefix(key);
+                    self.lock_for_write(prefix).remove(prefix);
+                }
                 Mutation::DeleteRange(Family::Data, ..) => self.clear(),
                 Mutation::Put(..) | Mutation::Delete(..) | Mutation::DeleteRange(..) => {}
             }
@@ -150,14 +160,19 @@ impl RowCache {
         }
     }
 
-    /// Registers that the version with this data key was stored or removed.
-    fn change(&self, key: &[u8], stored: Option<&[u8]>) {
-        let Some((prefix, _)) = version::split(key) else { return };
+    /// Locks the segment of an encoded key, and counts a write of this key.
+    fn lock_for_write(&self, prefix: &[u8]) -> MutexGuard<'_, Segment> {
         let (mut segment, counter) = self.lock(prefix);
         segment.writes[counter] = self.count_write();
-        let Some(stored) = stored else { return segment.remove(prefix) };
+        segment
+    }
+
+    /// Registers that the version with this data key was stored.
+    fn put_version(&self, key: &[u8], stored: &[u8], is_created: bool) {
+        let Some((prefix, _)) = version::split(key) else { return };
+        let mut segment = self.lock_for_write(prefix);
         // The lower data key belongs to the newer version, because keys contain inverted timestamps.
-        if segment.get(prefix).is_some_and(|old| *key <= old[..key.len()]) {
+        if is_created || segment.get(prefix).is_some_and(|old| *key <= old[..key.len()]) {
             segment.put(prefix, key, stored);
         }
     }
@@ -205,7 +220,7 @@ mod tests {
         let old = row(9, "old");
         let new = row(8, "new");
         let from = [KEY, &[0; 8]].concat();
-        rows.written(&put(&old));
+        rows.written(&put(&old), &[]);
         assert_eq!(rows.bytes(), 0, "a key that nobody reads is not kept");
         let read = |answer: &Row| rows.first_version(KEY, &from, Tier::Cache, |_| Ok(Lookup::Found(answer.clone())));
         let cached = |tier| rows.first_version(KEY, &from, tier, none).unwrap();
@@ -213,12 +228,12 @@ mod tests {
         assert_eq!(cached(Tier::Cache), Lookup::Found(old.clone()));
         assert_eq!(cached(Tier::Disk), Lookup::Found(old.clone()));
         for written in [&new, &old] {
-            rows.written(&put(written));
+            rows.written(&put(written), &[]);
             assert_eq!(cached(Tier::Cache), Lookup::Found(new.clone()));
         }
         let mut removal = Batch::new();
         removal.delete(Family::Data, new.0);
-        rows.written(&removal);
+        rows.written(&removal, &[]);
         assert_eq!(read(&old).unwrap(), Lookup::Found(old));
     }
 
@@ -227,7 +242,7 @@ mod tests {
         let old = row(9, "old");
         let new = row(8, "new");
         let from = [KEY, &[0; 8]].concat();
-        let changes: [&dyn Fn(&RowCache); 2] = [&|rows| rows.written(&put(&new)), &RowCache::clear];
+        let changes: [&dyn Fn(&RowCache); 2] = [&|rows| rows.written(&put(&new), &[]), &RowCache::clear];
         for change in changes {
             let rows = RowCache::new(1 << 20);
             let stale = rows.first_version(KEY, &from, Tier::Cache, |_| {
@@ -290,8 +305,22 @@ mod tests {
     fn a_write_that_is_too_large_for_the_cache_removes_the_cached_row() {
         let rows = RowCache::new(1 << 20);
         rows.first_version(KEY, KEY, Tier::Cache, |_| Ok(Lookup::Found(row(9, "old")))).unwrap();
-        rows.written(&put(&(row(8, "").0, vec![0; 20_000].into())));
+        rows.written(&put(&(row(8, "").0, vec![0; 20_000].into())), &[]);
         assert!(matches!(rows.begin(KEY), Cached::Miss(_)));
+    }
+
+    #[test]
+    fn a_created_key_is_cached_with_the_newest_version_of_its_batch_or_not_at_all() {
+        for (stored_bytes, is_cached) in [(1, true), (20_000, false)] {
+            let rows = RowCache::new(1 << 20);
+            let newest: Row = (row(8, "").0, vec![0; stored_bytes].into());
+            let mut batch = put(&newest);
+            batch.changes.extend(put(&row(9, "old")).changes);
+            rows.written(&batch, &[Bytes::from_static(KEY)]);
+
+            let found = rows.first_version(KEY, KEY, Tier::Cache, |_| Ok(Lookup::NeedsDisk)).unwrap();
+            assert_eq!(found, if is_cached { Lookup::Found(newest) } else { Lookup::NeedsDisk });
+        }
     }
 
     #[test]
