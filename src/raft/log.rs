@@ -60,6 +60,8 @@ struct SharedLog {
     held: AtomicU64,
     promises: Promises,
     closed: CancellationToken,
+    cache_reads: ::metrics::Counter,
+    entries_appended: ::metrics::Counter,
 }
 
 struct LogStoreState {
@@ -134,6 +136,8 @@ impl LogStore {
             held: AtomicU64::new(0),
             promises: Promises::new(vote),
             closed: CancellationToken::new(),
+            cache_reads: ::metrics::counter!(metrics::CACHE_READS),
+            entries_appended: ::metrics::counter!(metrics::ENTRIES_APPENDED),
         };
 
         let log = LogStore { shared: Arc::new(shared) };
@@ -279,7 +283,7 @@ impl LogStore {
         };
 
         if start >= boundary {
-            ::metrics::counter!(metrics::CACHE_READS).increment(1);
+            self.shared.cache_reads.increment(1);
             return Ok(cached);
         }
 
@@ -474,7 +478,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
             }
         }
 
-        ::metrics::counter!(metrics::ENTRIES_APPENDED).increment(appended.len() as u64);
+        self.shared.entries_appended.increment(appended.len() as u64);
         self.submit(
             LogChange::Append(appended),
             Some(Box::new(move |result| callback.io_completed(result.map_err(io_error)))),

@@ -118,6 +118,9 @@ pub struct Gate {
 impl Gate {
     /// Serves the queue until its last sender is dropped.
     pub async fn run(self, mut queue: mpsc::Receiver<GateRequest>) {
+        let gate_reads = ::metrics::histogram!(metrics::GATE_READS);
+        let proofs_asked = ::metrics::counter!(metrics::PROOFS_ASKED);
+
         let mut waiting = Vec::new();
         let mut readers = Vec::new();
         while queue.recv_many(&mut waiting, QUEUE_READS_MAX).await > 0 {
@@ -129,12 +132,12 @@ impl Gate {
             if waiting.is_empty() {
                 continue;
             }
-            ::metrics::histogram!(metrics::GATE_READS).record(waiting.iter().map(GateRequest::reads).sum::<f64>());
+            gate_reads.record(waiting.iter().map(GateRequest::reads).sum::<f64>());
 
             // Take the time before the confirmation begins: the index covers all writes acknowledged until then.
             let requested_at = self.clock.now();
             self.proofs.begin(requested_at);
-            let index = self.confirmed_index(&mut waiting).await;
+            let index = self.confirmed_index(&mut waiting, &proofs_asked).await;
 
             // Other replicas need only the index. This replica's readers also wait until it is applied here.
             for mut one in waiting.drain(..) {
@@ -161,7 +164,11 @@ impl Gate {
 
     /// Obtains a confirmed index for the waiting requests: from a quorum if this replica leads, or else from the
     /// leader.
-    async fn confirmed_index(&self, waiting: &mut Vec<GateRequest>) -> Result<u64, Error> {
+    async fn confirmed_index(
+        &self,
+        waiting: &mut Vec<GateRequest>,
+        proofs_asked: &::metrics::Counter,
+    ) -> Result<u64, Error> {
         let leads = self.group.watch().borrow().is_leader();
         let awaited = waiting.iter().any(GateRequest::is_awaited);
         if !leads {
@@ -169,7 +176,7 @@ impl Gate {
             // other replicas at once, so that the two do not wait for each other.
             let refused = Err(Error::new(Reason::NotLeader, "this replica does not lead the shard"));
             waiting.retain_mut(|one| !one.answer_replica(&refused));
-            return self.request_index(awaited).await;
+            return self.request_index(awaited, proofs_asked).await;
         }
 
         if awaited {
@@ -189,14 +196,14 @@ impl Gate {
     }
 
     /// Requests a confirmed index from the leader.
-    async fn request_index(&self, awaited: bool) -> Result<u64, Error> {
+    async fn request_index(&self, awaited: bool, proofs_asked: &::metrics::Counter) -> Result<u64, Error> {
         let mut status = self.group.watch();
         let leader = status.borrow_and_update().leader;
         let Some((replica, node)) = leader.filter(|(replica, _)| *replica != self.group.replica()) else {
             return Err(Error::new(Reason::NotLeader, "this replica knows no leader, so it cannot prove its age"));
         };
 
-        ::metrics::counter!(metrics::PROOFS_ASKED).increment(1);
+        proofs_asked.increment(1);
         let question = Outgoing {
             group: self.group.shard(),
             from: self.group.replica(),
