@@ -12,6 +12,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use bytes::Bytes;
 use trivet_base::runtime::block_in_place;
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::Timestamp;
 
 use super::device::Device;
@@ -139,6 +140,7 @@ impl<'a> TieredReader<'a> {
         let reader = self.reader;
         let seek = self.seekers[tier as usize].get_or_insert_with(|| reader.seeker_in(tier));
         match seek(key, at)? {
+            Lookup::NeedsDisk if planted::is(Bug::ColdKeyAbsent) => Ok(Some(None)),
             Lookup::NeedsDisk if tier == Tier::Cache => Ok(None),
             found => mvcc::from_disk(found).map(Some),
         }

@@ -44,7 +44,11 @@ fn is_found_in(scenario: Scenario, bug: Bug) {
 }
 
 macro_rules! found {
-    (first_tier { $($first_name:ident: $first_bug:ident;)* } $($name:ident: $bug:ident;)*) => {
+    (
+        elsewhere { $($other_bug:ident;)* }
+        first_tier { $($first_name:ident: $first_bug:ident;)* }
+        $($name:ident: $bug:ident;)*
+    ) => {
         $(#[test]
         fn $first_name() {
             is_found(Bug::$first_bug);
@@ -56,12 +60,22 @@ macro_rules! found {
             is_found(Bug::$bug);
         })*
 
-        // Does not compile if a fault has no test. Only jepsen finds `SilentTrim`, because it needs a real disk.
-        const _: fn(Bug) = |($(Bug::$first_bug)|* | $(Bug::$bug)|* | Bug::SilentTrim)| ();
+        // Does not compile if a fault has no test.
+        const _: fn(Bug) = |($(Bug::$first_bug)|* | $(Bug::$bug)|* | $(Bug::$other_bug)|*)| ();
     };
 }
 
 found! {
+    elsewhere {
+        // Only jepsen finds this fault, because it needs a real disk.
+        SilentTrim;
+        // Unit tests find these faults, with `planted::assert_found`.
+        AmountCopiedAsWritten;
+        ColdKeyAbsent;
+        PartlyCachedPage;
+        CarriedOutcomeSkipped;
+        ExpiryPassedEarly;
+    }
     first_tier {
         a_linearizable_read_from_a_follower_is_found: FollowerRead;
     }

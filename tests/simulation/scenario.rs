@@ -241,6 +241,12 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
         }
         // No simulated run exposes this fault, because it needs a disk that compaction has cleared.
         Bug::SilentTrim => plan,
+        // Unit tests find these faults.
+        Bug::AmountCopiedAsWritten
+        | Bug::ColdKeyAbsent
+        | Bug::PartlyCachedPage
+        | Bug::CarriedOutcomeSkipped
+        | Bug::ExpiryPassedEarly => plan,
         // The ordinary calls suffice: documents that move to another user, reads with a token.
         Bug::SkippedViewEvent | Bug::TokenOfTheView | Bug::UncheckedGroupRow => plan.views(false),
         // View maintenance must be interrupted between the two commands.

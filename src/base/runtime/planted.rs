@@ -2,13 +2,17 @@
 //!
 //! A fault takes effect only after a call of `plant`. The simulation calls it, so it tests the same library that is shipped. The
 //! binary calls it only if it is built with the cargo feature `planted`; the shipped binary cannot have a fault.
+//! Unit tests use `assert_found`.
 
+use std::process::Command;
 use std::sync::atomic::{AtomicU8, Ordering};
 
 /// The environment variable that names the fault of a test's process.
 const VARIABLE: &str = "TRIVET_PLANTED";
 /// The value of [`PLANTED`] in a process without a fault.
 const NONE: u8 = u8::MAX;
+/// The exit code of a test binary in which a test has failed.
+const TEST_FAILED: i32 = 101;
 
 /// The fault of this process, as the number of its variant.
 static PLANTED: AtomicU8 = AtomicU8::new(NONE);
@@ -203,6 +207,16 @@ pub enum Bug {
     RevivedKeySkipped,
     /// A scan skips the keys that are dead by now, although it reads at an earlier version.
     LaterDeletionSkipped,
+    /// An encoded list of orders copies an amount that the parser would reject or print in another form.
+    AmountCopiedAsWritten,
+    /// A state machine treats a key that the caches lack as absent.
+    ColdKeyAbsent,
+    /// A state machine treats the cached rows of a page as the whole page.
+    PartlyCachedPage,
+    /// A restarted replica does not search versions for the outcomes of requests from before its start.
+    CarriedOutcomeSkipped,
+    /// The time of an idle shard passes an expiry that has not left the history window.
+    ExpiryPassedEarly,
 }
 
 impl Bug {
@@ -304,6 +318,11 @@ impl Bug {
         Bug::MarkSurvivesReset,
         Bug::RevivedKeySkipped,
         Bug::LaterDeletionSkipped,
+        Bug::AmountCopiedAsWritten,
+        Bug::ColdKeyAbsent,
+        Bug::PartlyCachedPage,
+        Bug::CarriedOutcomeSkipped,
+        Bug::ExpiryPassedEarly,
     ];
 
     /// All planted faults.
@@ -406,6 +425,11 @@ impl Bug {
             Bug::MarkSurvivesReset => "mark-survives-reset",
             Bug::RevivedKeySkipped => "revived-key-skipped",
             Bug::LaterDeletionSkipped => "later-deletion-skipped",
+            Bug::AmountCopiedAsWritten => "amount-copied-as-written",
+            Bug::ColdKeyAbsent => "cold-key-absent",
+            Bug::PartlyCachedPage => "partly-cached-page",
+            Bug::CarriedOutcomeSkipped => "carried-outcome-skipped",
+            Bug::ExpiryPassedEarly => "expiry-passed-early",
         }
     }
 }
@@ -430,4 +454,24 @@ pub fn plant_from_environment() -> Option<Bug> {
     let bug = found.unwrap_or_else(|| panic!("{VARIABLE}={name} names no planted fault; see `Bug::name`"));
     plant(bug);
     Some(bug)
+}
+
+/// Asserts that `check` passes without the fault and panics with it. This call must be the whole body of a unit test.
+///
+/// The tests of a crate share a process, so the calling test runs again in a child process, which gets the fault.
+#[doc(hidden)]
+pub fn assert_found(bug: Bug, check: fn()) {
+    let is_child = plant_from_environment().is_some();
+    check();
+    if is_child {
+        return;
+    }
+
+    let thread = std::thread::current();
+    let test = thread.name().expect("the thread of a test has the test's name");
+    let binary = std::env::current_exe().expect("the path of this test binary is known");
+    let child = Command::new(binary).args(["--exact", test]).env(VARIABLE, bug.name()).output().expect("it starts");
+
+    let printed = String::from_utf8_lossy(&child.stdout);
+    assert_eq!(child.status.code(), Some(TEST_FAILED), "{test} does not find the fault {}:\n{printed}", bug.name());
 }

@@ -7,6 +7,7 @@
 //! The numbers of the fields are those in `orders.proto`.
 
 use bytes::Bytes;
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Answer, Result, Row, Timestamp};
 use trivet_wire::order_page::{EncodedOrderPage, FieldWriter};
 use trivet_wire::proto::orders::v1;
@@ -120,5 +121,6 @@ fn copy_own_fields(json: &mut CompactJson<'_>, message: &mut FieldWriter, field:
 /// Reads an amount that is written as an [`Amount`](super::Amount) prints itself.
 fn printed_amount<'a>(json: &mut CompactJson<'a>) -> Option<&'a str> {
     let amount = json.number()?;
-    matches!(amount.as_bytes(), [whole @ .., b'.', _, _] if whole.len() <= WHOLE_DIGITS_MAX).then_some(amount)
+    let is_printed = matches!(amount.as_bytes(), [whole @ .., b'.', _, _] if whole.len() <= WHOLE_DIGITS_MAX);
+    (is_printed || planted::is(Bug::AmountCopiedAsWritten)).then_some(amount)
 }

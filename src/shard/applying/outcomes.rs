@@ -25,6 +25,7 @@ use bytes::Bytes;
 use prost::Message;
 use trivet_base::catalog::SeenRequests;
 use trivet_base::keyspace::side;
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Action, Error, Observed, Outcome, Reason, RequestId, Result, Timestamp, Versioned, Write};
 use trivet_storage::budget::{Evict, allocated};
 use trivet_storage::mvcc::{self, Origin};
@@ -285,7 +286,7 @@ impl RecentOutcomes {
             records_max,
             observed_bytes: 0,
             memory: 0,
-            carrying: CarryingClients::new(covered_from_ms),
+            carrying: CarryingClients::new(if planted::is(Bug::CarriedOutcomeSkipped) { 0 } else { covered_from_ms }),
         }
     }
 
