@@ -11,6 +11,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use proptest::prelude::*;
 use trivet_base::runtime::Clock;
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{
     Action, Condition, Epoch, Incarnation, NodeId, Operation, Outcome, Outcomes, Reason, RequestId, Result, ShardId,
     TableId, Test, Timestamp, Write,
@@ -540,6 +541,14 @@ fn a_request_outcome_stored_with_the_written_version_survives_a_restart() {
     let other = replica.run(with_id(put("k", "else"), 9, 2, NOW_MS)).expect_err("another payload");
     assert_eq!(other.reason, Reason::RequestMismatch);
     assert_eq!(replica.get("k").as_deref(), Some("three"));
+}
+
+#[test]
+fn a_search_of_versions_that_is_skipped_after_a_restart_is_found() {
+    planted::assert_found(
+        Bug::CarriedOutcomeSkipped,
+        a_request_outcome_stored_with_the_written_version_survives_a_restart,
+    );
 }
 
 #[test]

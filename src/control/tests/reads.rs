@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use trivet_base::catalog::{HistoryRow, RowKey, encode_row};
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{
     Action, Answer, Epoch, Operation, Outcome, Read, ReadLevel, Reason, Request, RequestId, Response, Result, Role,
     ScanBounds, ScanRequest, ShardId, Slot, TableId, Timestamp, Token, Versioned, Write,
@@ -222,4 +223,34 @@ fn a_table_is_empty_as_of_its_creation_although_its_leader_has_a_slow_clock() {
     let scan = house.execute(leader, Request::Scan(ScanRequest { level, rows_max: 10, ..ScanRequest::default() }));
     assert!(matches!(&scan, Ok(Response::Page(page)) if page.body.rows.is_empty()), "{scan:?}");
     assert!(house.read(leader, "k", ReadLevel::Linearizable).expect("read").body.is_some());
+}
+
+#[test]
+fn an_idle_shard_passes_no_expiry_of_a_live_row() {
+    const TTL_MS: u64 = 600_000;
+    let (house, leader, _) = House::with_one_shard();
+    // The write has no request id, whose outcome would hold the horizon back.
+    let action = Action::Put { value: "v".into(), ttl_ms: Some(TTL_MS) };
+    let write = Write { operations: vec![Operation { key: "k".into(), action }], ..Write::default() };
+    house.execute(leader, Request::Write(write)).expect("written");
+
+    let shard = house.node(leader).replicas().get(house.shard_of("k").id).expect("it leads");
+    let process = &house.life(leader).expect("it runs").process;
+    let deadline = house.node(leader).clock().now() + TIMEOUT;
+    super::views::eventually("the horizon reaches the write", || {
+        shard.set_history_ms(0);
+        process.block_on(shard.maintain(None, deadline));
+        let state = shard.state();
+        (state.horizon >= state.last_timestamp).then_some(())
+    });
+
+    let row = || house.read(leader, "k", ReadLevel::Linearizable).expect("answered").body;
+    let expiry_ms = row().expect("the row lives").expires_ms.expect("it expires");
+    process.block_on(shard.pass_expiry(expiry_ms, deadline));
+    assert!(row().is_some(), "the row has expired before its time");
+}
+
+#[test]
+fn an_expiry_that_is_passed_early_is_found() {
+    planted::assert_found(Bug::ExpiryPassedEarly, an_idle_shard_passes_no_expiry_of_a_live_row);
 }

@@ -16,6 +16,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, spawn_blocking};
 use trivet_base::types::{TableId, Timestamp};
 use trivet_storage::budget::CHANGES;
@@ -143,7 +144,8 @@ impl Shard {
     pub async fn pass_expiry(&self, expiry_ms: u64, deadline: Instant) -> bool {
         let state = self.state();
         let moment_ms = expiry_ms.max(state.last_timestamp.millis() + HORIZON_STEP_MS);
-        if state.horizon < state.last_timestamp || self.history_start_ms() < moment_ms {
+        let is_due = self.history_start_ms() >= moment_ms || planted::is(Bug::ExpiryPassedEarly);
+        if state.horizon < state.last_timestamp || !is_due {
             return false;
         }
 

@@ -2,6 +2,7 @@
 
 use bytes::{BufMut, Bytes, BytesMut};
 use trivet_base::keyspace::version;
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::Timestamp;
 
 use super::live_keys::IndexAdvice;
@@ -92,7 +93,8 @@ pub(crate) fn scan_newest(
     let mut page = PageBuilder::new(Timestamp::MAX, 0, limits);
     // The scan of the disk meets any real error again, and reports it.
     let filled = page.fill(&mut *cursor, reverse);
-    Ok(filled.is_ok().then_some(page.result))
+    let is_whole = filled.is_ok() || planted::is(Bug::PartlyCachedPage);
+    Ok(is_whole.then_some(page.result))
 }
 
 /// A [`scan`] that skips dead keys by the reader's index of live keys, and counts in the metrics.

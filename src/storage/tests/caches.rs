@@ -6,6 +6,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use tempfile::TempDir;
 use trivet_base::keyspace::version;
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::spawn;
 use trivet_base::types::Timestamp;
 
@@ -143,4 +144,14 @@ async fn one_miss_fetches_the_planned_reads_and_warm_reads_need_no_plan() {
         let page = reader.page(&key(first), &key(end), reverse, limits);
         assert_eq!(page, mvcc::scan(&*store, &key(first), &key(end), Timestamp::MAX, 0, reverse, limits));
     }
+}
+
+#[test]
+fn a_cold_key_that_counts_as_absent_is_found() {
+    planted::assert_found(Bug::ColdKeyAbsent, one_miss_fetches_the_planned_reads_and_warm_reads_need_no_plan);
+}
+
+#[test]
+fn a_page_that_ends_with_its_cached_rows_is_found() {
+    planted::assert_found(Bug::PartlyCachedPage, one_miss_fetches_the_planned_reads_and_warm_reads_need_no_plan);
 }

@@ -2,6 +2,7 @@
 
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::Timestamp;
 use trivet_wire::order_page::{EncodedOrderPage, FieldWriter};
 use trivet_wire::proto::orders::v1;
@@ -61,6 +62,11 @@ fn every_small_edit_of_a_row_is_encoded_as_it_is_parsed() {
 
     let deep = ORDER.replace("[]", &["[".repeat(100_000), "]".repeat(100_000)].concat());
     assert_same(deep.as_bytes(), 7, &ListParams::default());
+}
+
+#[test]
+fn an_amount_that_is_copied_in_any_form_is_found() {
+    planted::assert_found(Bug::AmountCopiedAsWritten, every_small_edit_of_a_row_is_encoded_as_it_is_parsed);
 }
 
 proptest! {
