@@ -7,13 +7,13 @@
 //! The numbers of the fields are those in `orders.proto`.
 
 use bytes::Bytes;
+use trivet_base::compact_json::CompactJson;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Answer, Result, Row, Timestamp};
 use trivet_wire::order_page::{EncodedOrderPage, FieldWriter};
 use trivet_wire::proto::orders::v1;
 
 use super::amount::WHOLE_DIGITS_MAX;
-use super::compact_json::CompactJson;
 use super::convert::status_number;
 use super::own_fields::{FIXED, FIXED_IN_ITEM, SERVICE_FIELDS};
 use super::read::{ListPage, ListParams};

@@ -90,7 +90,6 @@ pub use update::Update;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use trivet_base::compact_json;
 use trivet_base::runtime::{Clock, Instant};
 use trivet_base::types::{Action, Answer, Class, Error, Kind, Level, Outcome, ReadLevel, Reason, Result, Transaction};
 
