@@ -84,9 +84,8 @@ struct ThrottleState {
 pub(super) struct PageSettings {
     /// Size limits of the page.
     pub limits: PageLimits,
-    /// Whether the worker lags. A lagging worker takes the whole pause after a full page, even if a reader waits: the
-    /// next one or two pages would not contain all the changes that the reader needs.
-    pub late: bool,
+    /// The newest version of the source before the page.
+    newest: Timestamp,
     /// The load of the source, if it is busy.
     busy: Option<LoadRates>,
     /// Whether the page belongs to the initial state of the source.
@@ -117,7 +116,7 @@ impl Throttle {
     ) -> PageSettings {
         let mut pace = self.0.lock();
         let busy = Some(pace.meter.rates(now, || load)).filter(|rates| rates.requests > BUSY_PER_SECOND);
-        let late = Duration::from_millis(newest.millis().saturating_sub(position.after.millis())) >= BEHIND;
+        let late = lags(position.after, newest);
         let whole = position.after == Timestamp::ZERO;
 
         let limits = match (busy.is_some() && late, whole) {
@@ -126,7 +125,7 @@ impl Throttle {
             (true, false) => smaller(pace.smaller),
         };
         let limits = within_budget(limits, CHANGES.limit(), WORKERS.load(Ordering::Relaxed));
-        PageSettings { limits, late, busy, whole }
+        PageSettings { limits, newest, busy, whole }
     }
 
     /// Returns how long to pause after a full page with this many changes, which took this long. Also adapts the size
@@ -154,6 +153,10 @@ impl Throttle {
     }
 }
 
+fn lags(position: Timestamp, newest: Timestamp) -> bool {
+    Duration::from_millis(newest.millis().saturating_sub(position.millis())) >= BEHIND
+}
+
 /// The limits of a page with `1 / times` of the changes of the largest page. The limit in bytes is divided by only half
 /// of `times`, because each change also contains the version that it replaced.
 fn smaller(times: usize) -> PageLimits {
@@ -168,6 +171,14 @@ fn within_budget(limits: PageLimits, memory: usize, workers: usize) -> PageLimit
 }
 
 impl PageSettings {
+    /// Whether the worker still lags after a page that ends with this version. It then takes its whole pause, even if a
+    /// reader waits: the next one or two pages would not contain all the changes that the reader needs.
+    ///
+    /// The start of the page does not tell. It is also old if the source was only idle, or has stalled.
+    pub fn lags_after(&self, page_end: Timestamp) -> bool {
+        lags(page_end, self.newest)
+    }
+
     /// Returns the time until which a worker that has caught up waits, so that changes collect. A waiting reader ends
     /// this wait early. `last` is the time at which the worker read its last page. The page goes to this many `ranges`
     /// of the view.
@@ -241,6 +252,13 @@ mod tests {
     }
 
     #[test]
+    fn a_burst_after_an_idle_time_is_no_lag() {
+        let after_idle_time = page_settings(1_000, 10_000);
+        assert!(!after_idle_time.lags_after(position(Some(499)).after));
+        assert!(after_idle_time.lags_after(position(Some(500)).after));
+    }
+
+    #[test]
     fn a_throttled_view_worker_still_applies_changes_faster_than_clients_write() {
         for (written, changes, took_ms) in [(60, 20, 5), (1_000, 250, 10), (1_000, 250, 200), (20_000, 250, 10)] {
             let all = took_ms as u128 + pause(&pace_of(1_000, written, Some(10_000)), changes, took_ms);
@@ -306,7 +324,6 @@ mod tests {
     fn a_view_worker_with_a_small_lag_reads_large_pages() {
         let nearly = pace_of(1_000, 0, Some(499));
         assert_eq!(nearly.1.limits, LARGE);
-        assert!(!nearly.1.late && page_settings(1_000, 500).late);
         assert!(pause(&nearly, 2_000, 10) > 0);
     }
 

@@ -404,7 +404,7 @@ impl ViewWorker {
             // Many changes are left. Pause, so that client requests can use the processor and the disk first.
             let now = self.maintenance.member.clock().now();
             let rested = now + self.throttle.pause(&page_settings, count, now - began);
-            if page_settings.late {
+            if page_settings.lags_after(after) {
                 sleep_until(rested).await;
             } else {
                 self.pause_unless_awaited(after, began, rested).await;
