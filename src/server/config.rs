@@ -75,9 +75,8 @@ pub struct Config {
     /// Memory for writes that RocksDB has not flushed to a file yet, in MiB. When it is full, further writes wait.
     /// `trivet serve` defaults to a share of `memory_mb`, up to 128.
     pub write_buffer_mb: u64,
-    /// Number of worker threads; 0 means one per core, but only one on a machine with two cores. On such a machine,
-    /// nodes and their clients share the cores, and one worker thread does 1.6 times as many calls per CPU second as
-    /// two.
+    /// Number of worker threads; 0 means one per core. If other processes keep the cores busy, fewer threads need
+    /// less processor time for each call.
     pub worker_threads: u64,
     /// The node's log output.
     pub log: Log,
@@ -274,8 +273,7 @@ impl Config {
     /// Returns the number of worker threads for a machine with this many cores.
     pub fn workers(&self, cores: usize) -> usize {
         match self.worker_threads {
-            0 if cores <= 2 => 1,
-            0 => cores,
+            0 => cores.max(1),
             // The value is at most WORKER_THREADS_MAX, so it fits into a `usize`.
             n => n as usize,
         }
@@ -397,9 +395,9 @@ mod tests {
     }
 
     #[test]
-    fn worker_threads_default_to_one_per_core_but_only_one_on_two_core_machines() {
+    fn worker_threads_default_to_one_per_core() {
         let mut config = good();
-        assert_eq!([1, 2, 4, 16].map(|cores| config.workers(cores)), [1, 1, 4, 16]);
+        assert_eq!([1, 2, 4, 32].map(|cores| config.workers(cores)), [1, 2, 4, 32]);
         config.worker_threads = 3;
         assert_eq!(config.workers(2), 3);
     }

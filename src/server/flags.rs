@@ -64,7 +64,7 @@ pub struct Flags {
     /// Memory for writes that are not in a sorted file yet, in MiB; further writes wait when it is full
     #[arg(long, value_name = "MIB")]
     pub write_buffer_mb: Option<u64>,
-    /// Number of worker threads; 0 means one per core, but only one on a machine with two cores
+    /// Number of worker threads; 0 means one per core
     #[arg(long, value_name = "N")]
     pub worker_threads: Option<u64>,
     /// Log level: error, warn, info, or a filter such as `info,trivet::raft=warn`

@@ -70,6 +70,11 @@ impl Node {
     /// Command that runs this node.
     pub fn command(&self) -> Command {
         let mut command = super::run(&self.program);
+        // As in cluster/up. jepsen tests the default on such machines.
+        if std::thread::available_parallelism().is_ok_and(|cores| cores.get() <= 2) {
+            command.env("TRIVET_WORKER_THREADS", "1");
+        }
+
         command.envs(self.environment.iter().map(|(name, value)| (name, value)));
         command.args(["serve", "--id", &self.id.to_string(), "--data"]).arg(&self.directory);
         command.args(["--listen", &self.address(), "--http", &format!("{}:{}", self.host, self.http)]);
