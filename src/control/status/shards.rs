@@ -28,6 +28,8 @@ pub struct ShardProblems {
     /// The nodes that the shards without a majority wait for.
     down: BTreeSet<NodeId>,
     electing: Vec<ShardId>,
+    /// These shards have their new members, but still need a majority of the former ones.
+    changing_members: Vec<ShardId>,
     /// The shards with a new replica on each node.
     joining: BTreeMap<(Severity, NodeId), Vec<ShardId>>,
 }
@@ -72,6 +74,9 @@ impl ShardProblems {
         for node in problems::joining_nodes(shard, led).filter(|_| !is_stuck) {
             self.joining.entry((severity, node)).or_default().push(shard.id);
         }
+        if !led.members_applied && !is_stuck && problems::joining_nodes(shard, led).next().is_none() {
+            self.changing_members.push(shard.id);
+        }
         details
     }
 
@@ -96,6 +101,12 @@ impl ShardProblems {
             problems.push(Problem::new(ProblemCode::NoLeader, sentence));
         }
 
+        if !self.changing_members.is_empty() {
+            let sentence = format!("the members of {} are changing", name_shards(directory, &self.changing_members));
+            let problem = Problem::new(ProblemCode::ReplicaJoining, sentence);
+            problems.push(Problem { severity: Severity::Warning, ..problem });
+        }
+
         for ((severity, node), shards) in self.joining {
             // The replicas on such a node only mark the places for those of new nodes.
             if is_given_up(directory, node) {
@@ -110,4 +121,38 @@ impl ShardProblems {
 
 fn of_shard(report: &NodeReport, shard: ShardId) -> Option<&ShardReport> {
     report.shards.iter().find(|reported| reported.shard == shard)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{from_value, json};
+    use trivet_base::types::{Incarnation, ReplicaDescriptor, TableId};
+
+    use super::*;
+
+    /// The problems of a shard whose leader lists the desired voters.
+    fn problems_with(members_applied: bool) -> Vec<Problem> {
+        let role = ReplicaRole::Voter;
+        let replica = ReplicaDescriptor { id: ReplicaId(1), node: NodeId(1), incarnation: Incarnation(1), role };
+        let row = ShardDescriptor::new(ShardId(7), TableId(1), (vec![1], vec![2]), vec![replica]);
+        let shard = json!({
+            "shard": 7, "replica": 1, "part": "leader", "term": 4, "last_log": 9, "applied": 8, "voters": [1],
+            "learners": [], "members_applied": members_applied,
+        });
+        let report = from_value(json!({"node": 1, "revision": 1, "hears": [], "shards": [shard]})).unwrap();
+
+        let mut problems = ShardProblems::default();
+        problems.describe(&row, &[(NodeId(1), report)].into());
+        problems.into_problems(&Directory::empty())
+    }
+
+    #[test]
+    fn a_shard_is_incomplete_until_its_new_members_are_committed() {
+        assert!(problems_with(true).is_empty());
+
+        let problems = problems_with(false);
+        assert_eq!(problems.len(), 1);
+        assert_eq!(problems[0].code, ProblemCode::ReplicaJoining.as_str());
+        assert_eq!(problems[0].severity, Severity::Warning);
+    }
 }
