@@ -39,10 +39,10 @@ async fn a_cluster_grows_from_three_to_five_nodes_and_shrinks_again_under_load()
     // 24 replicas are spread over five nodes.
     assert!(shares.iter().all(|share| (4..=6).contains(&replicas(share))), "{shares:?}");
 
-    for _ in 0..24 {
-        let shards = cluster.shards("t").await;
-        let oldest = shards.iter().min_by_key(|shard| (shard.epoch, shard.id)).expect("a table has shards").id;
-        cluster.trivet(&["shard", "split", &oldest.to_string()]).ok();
+    for _ in 0..2 {
+        for shard in cluster.shards("t").await {
+            cluster.trivet(&["shard", "split", &shard.id.to_string()]).ok();
+        }
     }
     let shards = cluster.shards("t").await.len() as u64;
     assert_eq!(shards, 32);
