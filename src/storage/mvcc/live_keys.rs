@@ -21,7 +21,7 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::TableId;
 
 use super::lifetime;
-use super::stretch::{Lifetime, NewestVersion, ScanPosition, ScanScope, SkippedKeys, Stretch};
+use super::stretch::{KeptDeaths, Lifetime, NewestVersion, ScanPosition, ScanScope, SkippedKeys, Stretch};
 use crate::budget::{Budgeted, Evict, LIVE_KEYS, Share};
 use crate::metrics::ScanMetrics;
 use crate::{Batch, Family, Mutation};
@@ -33,9 +33,9 @@ pub(crate) struct IndexThresholds {
     pub dead_entries: u64,
     pub dead_entries_per_row: u64,
     /// The dead keys that a scan leaves listed, for concurrent scans at slightly earlier versions.
-    pub kept_by_scans: usize,
+    pub kept_by_scans: KeptDeaths,
     /// The dead keys that writes leave listed. Scans at the cut of a view or mirror lag behind the writes by a round.
-    pub kept_by_writes: usize,
+    pub kept_by_writes: KeptDeaths,
     /// Writes drop a stretch with more keys. This ends their extra work in a range that fills up again.
     pub listed_max: usize,
 }
@@ -45,16 +45,16 @@ impl IndexThresholds {
     pub const USUAL: IndexThresholds = IndexThresholds {
         dead_entries: 16,
         dead_entries_per_row: 1,
-        kept_by_scans: 64,
-        kept_by_writes: 1_024,
+        kept_by_scans: KeptDeaths { keys: 64, for_ms: 1_000 },
+        kept_by_writes: KeptDeaths { keys: 1_024, for_ms: u64::MAX },
         listed_max: 16_384,
     };
     /// For the in-memory engine, so that tests with a few keys use all of the index.
     pub const EAGER: IndexThresholds = IndexThresholds {
         dead_entries: 0,
         dead_entries_per_row: 0,
-        kept_by_scans: 1,
-        kept_by_writes: 4,
+        kept_by_scans: KeptDeaths { keys: 1, for_ms: 1_000 },
+        kept_by_writes: KeptDeaths { keys: 4, for_ms: u64::MAX },
         listed_max: 64,
     };
 }
@@ -160,12 +160,12 @@ impl LiveKeys {
         }
 
         let kept = self.thresholds.kept_by_scans;
-        let should_forget = skipped.needless > 2 * kept;
+        let should_forget = skipped.needless > 2 * kept.keys;
         if should_forget || next.is_none() {
             skipped.needless = 0;
         }
         if should_forget && let Some(mut stretch) = stretches.take(encoded) {
-            stretch.forget(position.at, kept);
+            stretch.forget(position, kept);
             stretches.insert_joined(stretch, &self.thresholds);
         }
 
@@ -282,8 +282,9 @@ impl Stretches {
 
         let before = stretch.memory();
         stretch.list(encoded, NewestVersion { timestamp, lifetime });
-        if stretch.is_complete && stretch.added >= thresholds.kept_by_writes {
-            stretch.forget(timestamp, thresholds.kept_by_writes);
+        if stretch.is_complete && stretch.added >= thresholds.kept_by_writes.keys {
+            let position = ScanPosition { scope: stretch.scope, at: timestamp, now_ms: timestamp.millis() };
+            stretch.forget(&position, thresholds.kept_by_writes);
         }
         let after = stretch.memory();
         let is_too_large = stretch.listed() > thresholds.listed_max;

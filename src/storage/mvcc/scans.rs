@@ -100,6 +100,7 @@ pub(crate) fn scan_newest(
 /// A [`scan`] that skips dead keys by the reader's index of live keys, and counts in the metrics.
 ///
 /// [`ScanResult::ran_out_ms`] may lack the expiries up to the position's timestamp, unless the shard keeps their values.
+/// It may be that of an expired value beside the range.
 #[derive(Clone, Copy, Debug)]
 pub struct IndexedScan {
     /// The state to read.

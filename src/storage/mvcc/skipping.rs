@@ -78,7 +78,7 @@ impl<'a> Skipper<'a> {
         self.dead_entries += entries;
     }
 
-    /// The latest expiry among the skipped values, except those that the shard has logged and does not keep.
+    /// No skipped value expired after this time, except those that the shard has logged and does not keep.
     pub fn ran_out_ms(&self) -> Option<u64> {
         self.skipped.ran_out_ms
     }
@@ -106,7 +106,7 @@ impl<'a> Skipper<'a> {
             // The page's own cursor is older than the claim, so it may lack a write that the claim has not collected.
             let cursor = open(&stretch.start, &stretch.end);
             let listed = cursor.map_or(Ok(0), |mut cursor| list_keys(&mut *cursor, &mut stretch, entries_max));
-            stretch.forget(self.position.at, thresholds.kept_by_scans);
+            stretch.forget(&self.position, thresholds.kept_by_scans);
             self.index.finish(stretch);
             self.index.metrics.entries.increment(listed?);
         }

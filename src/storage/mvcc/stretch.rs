@@ -63,21 +63,32 @@ pub(super) struct NewestVersion {
 }
 
 impl NewestVersion {
-    /// The timestamp from which on no reader needs to know of the key. A reader before an expiry still has to log it.
-    fn needless_from(&self, scope: &ScanScope) -> Option<Timestamp> {
+    /// When the key died, if it is dead at this position and the shard does not have to find it.
+    fn death_before(&self, position: &ScanPosition) -> Option<Timestamp> {
+        let expired_ms = position.now_ms.min(position.scope.forgotten_ms_max());
         match self.lifetime {
+            _ if self.timestamp > position.at => None,
             Lifetime::Unlimited => None,
-            Lifetime::UntilMs(expires_ms) if expires_ms > scope.forgotten_ms_max() => None,
+            Lifetime::UntilMs(expires_ms) if expires_ms > expired_ms => None,
             Lifetime::UntilMs(expires_ms) => Some(self.timestamp.max(Timestamp::from_millis(expires_ms))),
             Lifetime::Deleted => Some(self.timestamp),
         }
     }
 }
 
-/// The listed keys that a scan has skipped.
+/// The dead keys that stay listed, for readers at earlier versions. A key must meet both limits.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct KeptDeaths {
+    /// Only so many of the latest stay.
+    pub keys: usize,
+    /// Only those stay that died less than this time before the position.
+    pub for_ms: u64,
+}
+
+/// The keys that a scan has skipped.
 #[derive(Default)]
 pub(super) struct SkippedKeys {
-    /// Their latest expiry.
+    /// Their latest expiry. For forgotten keys, this is the latest in their whole stretch.
     pub ran_out_ms: Option<u64>,
     /// How many of those in the current stretch could be forgotten.
     pub needless: usize,
@@ -94,8 +105,10 @@ pub(super) struct Stretch {
     pub is_complete: bool,
     /// The number of keys that were listed since the last call of [`Stretch::forget`].
     pub added: usize,
-    /// All forgotten keys are dead from this timestamp on.
+    /// The newest version of any forgotten key.
     since: Timestamp,
+    /// The latest expiry of any forgotten key. In a quiet shard, it can be later than the newest version.
+    expired_ms: u64,
     keys: BTreeMap<Box<[u8]>, NewestVersion>,
     key_bytes: usize,
 }
@@ -111,6 +124,7 @@ impl Stretch {
             is_complete: false,
             added: 0,
             since: Timestamp::ZERO,
+            expired_ms: 0,
             keys: BTreeMap::new(),
             key_bytes: 0,
         }
@@ -128,8 +142,7 @@ impl Stretch {
 
     /// Whether all keys that are not listed are dead at this position.
     pub fn serves(&self, position: &ScanPosition) -> bool {
-        let expired_ms = self.since.millis().min(self.scope.forgotten_ms_max());
-        let is_recent = self.since <= position.at && expired_ms <= position.now_ms;
+        let is_recent = self.since <= position.at && self.expired_ms <= position.now_ms;
         self.is_complete && (is_recent || planted::is(Bug::LaterDeletionSkipped))
     }
 
@@ -159,6 +172,11 @@ impl Stretch {
         position: &ScanPosition,
         skipped: &mut SkippedKeys,
     ) -> Option<&[u8]> {
+        // The reader may have to log an expiry that the stretch has forgotten.
+        if self.expired_ms > position.at.millis() {
+            skipped.ran_out_ms = skipped.ran_out_ms.max(Some(self.expired_ms));
+        }
+
         let mut may_have_row = |version: &NewestVersion| {
             match version.lifetime {
                 _ if version.timestamp > position.at && !planted::is(Bug::LaterDeletionSkipped) => return true,
@@ -167,8 +185,7 @@ impl Stretch {
                 Lifetime::UntilMs(expires_ms) => skipped.ran_out_ms = skipped.ran_out_ms.max(Some(expires_ms)),
                 Lifetime::Deleted => {}
             }
-            let is_needless = version.needless_from(&self.scope).is_some_and(|from| from <= position.at);
-            skipped.needless += usize::from(is_needless);
+            skipped.needless += usize::from(version.death_before(position).is_some());
             false
         };
 
@@ -182,18 +199,25 @@ impl Stretch {
         found.map(|(key, _)| &key[..])
     }
 
-    /// Forgets the keys that are dead at `at`, except for up to `kept` that have died last.
-    pub fn forget(&mut self, at: Timestamp, kept: usize) {
+    /// Forgets the keys that are dead at this position, except for the `kept` ones.
+    pub fn forget(&mut self, position: &ScanPosition, kept: KeptDeaths) {
         self.added = 0;
-        let deaths = self.keys.values().filter_map(|version| version.needless_from(&self.scope));
-        let mut deaths: Vec<Timestamp> = deaths.filter(|death| *death <= at).collect();
-        let Some(last) = deaths.len().checked_sub(kept + 1) else { return };
+        let mut deaths = Vec::from_iter(self.keys.values().filter_map(|version| version.death_before(position)));
+        let by_count = deaths.len().checked_sub(kept.keys + 1).map(|last| *deaths.select_nth_unstable(last).1);
+        let by_age = position.at.millis().checked_sub(kept.for_ms).map(Timestamp::from_millis);
+        let Some(last_forgotten) = by_count.max(by_age) else { return };
 
-        self.since = self.since.max(*deaths.select_nth_unstable(last).1);
         self.keys.retain(|key, version| {
-            let stays = version.needless_from(&self.scope).is_none_or(|death| death > self.since);
-            self.key_bytes -= if stays { 0 } else { key_memory(key) };
-            stays
+            if version.death_before(position).is_none_or(|death| death > last_forgotten) {
+                return true;
+            }
+
+            self.since = self.since.max(version.timestamp);
+            if let Lifetime::UntilMs(expires_ms) = version.lifetime {
+                self.expired_ms = self.expired_ms.max(expires_ms);
+            }
+            self.key_bytes -= key_memory(key);
+            false
         });
     }
 
@@ -207,6 +231,7 @@ impl Stretch {
         self.start = other.start.min(self.start.clone());
         self.end = other.end.max(self.end.clone());
         self.since = self.since.max(other.since);
+        self.expired_ms = self.expired_ms.max(other.expired_ms);
         self.used_at = self.used_at.max(other.used_at);
     }
 }

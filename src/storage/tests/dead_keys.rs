@@ -249,8 +249,45 @@ fn expired_rows_are_skipped_and_reported_until_the_shard_has_no_use_for_them() {
         read(&store, scan, ALL);
         store.assert_cheap(scan, ALL, 10);
         if !scan.reverse {
-            assert_eq!(read(&store, scan, (0, 500)).ran_out_ms, Some(508));
+            let reported = read(&store, scan, (0, 500)).ran_out_ms;
+            assert!((Some(508)..=Some(1_008)).contains(&reported), "{reported:?}");
         }
+    }
+}
+
+#[test]
+fn rows_that_expire_after_the_last_write_are_skipped_although_the_index_cannot_list_them() {
+    static SHARE: Share = Share::new("test", 16 << 10);
+    let index = Some(LiveKeys::within(&SHARE, IndexThresholds::USUAL));
+    let store = Watched { index, ..Watched::new(Memory::new().unwrap()) };
+    store.write((0..2_000).map(|number| (number, Version { expires_ms: Some(10 + number), ..value(1) })));
+
+    let mut scan = scan_at(1, false, 5);
+    scan.position.now_ms = 5_000;
+    read(&store, scan, ALL);
+    store.assert_cheap(scan, ALL, 0);
+    assert_eq!(read(&store, scan, (0, 100)).ran_out_ms.map(|reported| reported >= 109), Some(true));
+
+    // A reader with an earlier clock still gets the rows.
+    scan.position.now_ms = 1_000;
+    assert_eq!(read(&store, scan, ALL).rows[0].0, key(991));
+}
+
+#[test]
+fn many_short_lists_fit_into_the_index_once_their_deletions_are_old() {
+    const LISTS: u64 = 40;
+    static SHARE: Share = Share::new("test", 64 << 10);
+    let index = Some(LiveKeys::within(&SHARE, IndexThresholds::USUAL));
+    let store = Watched { index, ..Watched::new(Memory::new().unwrap()) };
+    store.write((0..100 * LISTS).map(|number| (number, deletion(number))));
+
+    let scan = scan_at(60_000, false, 5);
+    let lists = (0..LISTS).map(|list| (100 * list, 100 * list + 90));
+    for list in lists.clone() {
+        read(&store, scan, list);
+    }
+    for list in lists {
+        store.assert_cheap(scan, list, 0);
     }
 }
 
