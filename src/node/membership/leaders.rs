@@ -153,12 +153,17 @@ impl Member {
             if let Some(answer) = timeout_at(self.clock().now() + DOWN_SHARD_TIMEOUT, request.as_mut()).await {
                 return answer;
             }
-
-            let alive = shard.voter_nodes().filter(|&node| node == self.id() || self.is_alive(node)).count();
-            if 2 * alive <= shard.voter_nodes().count() {
+            if self.seems_down(shard) {
                 return Err(self.no_leader(shard));
             }
         }
+    }
+
+    /// Whether no majority of a shard's voters is alive, as far as this node knows.
+    #[doc(hidden)]
+    pub fn seems_down(&self, shard: &ShardDescriptor) -> bool {
+        let alive = shard.voter_nodes().filter(|&node| node == self.id() || self.is_alive(node)).count();
+        2 * alive <= shard.voter_nodes().count()
     }
 
     /// Sends a request to the leader of shard 0. If the leader changes, retries with the new one until a timeout.

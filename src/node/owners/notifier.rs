@@ -32,10 +32,16 @@ pub(super) async fn run(member: Arc<Member>, shard: Arc<Shard>) {
         tokio::select! {
             biased;
             Some(home) = in_flight.next() => { busy.remove(&home); }
-            owners = shard.requested_permits() => {
-                for (home, owners) in by_home(&member, &shard, &owners).into_values() {
+            requested = shard.requested_permits() => {
+                let mut down = Vec::new();
+                for (home, owners) in by_home(&member, &shard, &requested).into_values() {
+                    // The notice is still sent, because the home's leader may answer.
+                    if member.seems_down(&home) {
+                        down.extend(&owners);
+                    }
                     waiting.entry(home.id).or_default().extend(owners);
                 }
+                shard.note_homes_down(&requested, down);
             }
         }
 

@@ -102,6 +102,11 @@ impl Shard {
         self.shared.missing_permits.next_requests().await
     }
 
+    /// Answers [`Shard::requested_permits`] with the owners whose home is down. Transactions stop waiting for these.
+    pub fn note_homes_down(&self, requested: &BTreeSet<Slot>, down: Vec<Slot>) {
+        self.shared.missing_permits.note_homes_down(requested, down);
+    }
+
     /// Requests the permits that a deletion of these rows needs, without waiting. Returns the keys that lack theirs.
     pub async fn request_permits_to_delete(&self, keys: &[Bytes]) -> Result<Vec<Bytes>> {
         let state = self.state();
@@ -139,12 +144,28 @@ impl Shard {
         if owners.is_empty() {
             return Ok(());
         }
-        Box::pin(self.await_permits_of(owners, deadline)).await
+        Box::pin(self.await_permits_of(&owners, deadline)).await
     }
 
-    async fn await_permits_of(&self, owners: Vec<Slot>, deadline: Instant) -> Result<()> {
+    /// Like [`Shard::await_permits`], but fails at once if the home of an owner is down. The transaction of the step
+    /// may hold locks in other shards, and their readers would wait with it.
+    pub(crate) async fn await_permits_of_step(&self, write: &Write, deadline: Instant) -> Result<()> {
+        let owners = self.shared.missing_permits.take(write.keys());
+        if owners.is_empty() {
+            return Ok(());
+        }
+
+        let home_down = self.shared.missing_permits.until_home_is_down(&owners);
+        tokio::select! {
+            biased;
+            ended = Box::pin(self.await_permits_of(&owners, deadline)) => ended,
+            () = Box::pin(home_down) => Err(no_permit().with_retry_after(REPEAT_AFTER)),
+        }
+    }
+
+    async fn await_permits_of(&self, owners: &[Slot], deadline: Instant) -> Result<()> {
         let generation = self.state().ownership.generation;
-        self.shared.missing_permits.request(&owners);
+        self.shared.missing_permits.request(owners);
 
         // After a revocation, the permits may never come. The next refusal requests them again.
         let has_ended = |state: &State| {
@@ -163,7 +184,7 @@ impl Shard {
 }
 
 fn no_permit() -> Error {
-    let text = "the owner of the row lies in another shard, which has not confirmed the write yet; nothing was changed: \
-                try again, and see `trivet cluster status` if this lasts";
+    let text = "the owner of the row lies in another shard, which has not confirmed the write yet; this attempt \
+                changed nothing: try again, and see `trivet cluster status` if this lasts";
     Error::new(Reason::KeyLocked, text)
 }

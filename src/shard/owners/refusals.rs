@@ -7,7 +7,7 @@ use std::collections::{BTreeSet, HashMap};
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, watch};
 use trivet_base::types::Slot;
 
 /// Maximum number of remembered owners. No repeat takes them from a follower, so it forgets all of them at this number.
@@ -20,6 +20,8 @@ pub struct MissingPermits {
     /// The owners for which a repeated write waits. The number of slots bounds them.
     requested: Mutex<BTreeSet<Slot>>,
     has_requests: Notify,
+    /// The owners whose home was down at their last request. The number of slots bounds them.
+    with_home_down: watch::Sender<BTreeSet<Slot>>,
 }
 
 #[derive(Default)]
@@ -69,5 +71,25 @@ impl MissingPermits {
     pub(super) async fn next_requests(&self) -> BTreeSet<Slot> {
         self.has_requests.notified().await;
         std::mem::take(&mut *self.requested.lock())
+    }
+
+    /// Records which of the requested owners have a home that is down.
+    pub(super) fn note_homes_down(&self, requested: &BTreeSet<Slot>, down: Vec<Slot>) {
+        self.with_home_down.send_modify(|known| {
+            known.retain(|owner| !requested.contains(owner));
+            known.extend(down);
+        });
+    }
+
+    /// Ends when the node answers a later request, and the home of one of these owners is down.
+    pub(super) fn until_home_is_down<'a>(&self, owners: &'a [Slot]) -> impl Future<Output = ()> + use<'a> {
+        let mut reports = self.with_home_down.subscribe();
+        async move {
+            while reports.changed().await.is_ok() {
+                if owners.iter().any(|owner| reports.borrow().contains(owner)) {
+                    return;
+                }
+            }
+        }
     }
 }

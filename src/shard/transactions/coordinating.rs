@@ -124,7 +124,7 @@ impl Shard {
 
     /// Waits until nothing is in the way of a step, and commits it.
     async fn propose_step(&self, command: &Command, deadline: Instant) -> Result<Outcome> {
-        self.await_permits(&command.write, deadline).await?;
+        self.await_permits_of_step(&command.write, deadline).await?;
 
         // A `Prepare` keeps its turn until its locks are applied, so that no later writer passes it.
         let write = &command.write;
