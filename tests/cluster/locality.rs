@@ -248,6 +248,5 @@ async fn the_status_suggests_an_owner_and_a_description_needs_no_shard() {
     shop.cluster.kill(lost);
     let described = shop.run("table describe t").ok();
     assert!(described.contains("  owner: user\n  local views: unknown"), "{described}");
-    shop.fails("table alter t --no-owner --wait 1s", 5, "the change is stored");
-    assert_locality(&shop, "t", None, &[]);
+    shop.fails("table alter t --owner user --wait 1s", 5, "the change is stored");
 }

@@ -12,7 +12,7 @@ use crate::catalog_writes::revisions::wait_until_known;
 use crate::catalog_writes::writer::CatalogWriter;
 use crate::handle::Control;
 use crate::requests::ask_leader;
-use crate::schema::locality::check_change;
+use crate::schema::locality::{check_change, check_owner_can_end};
 use crate::schema::tables::{CreateAsk, check_default_ttl, describe_table, request_creation};
 use crate::sharding::copies;
 use crate::sharding::shards::details_of;
@@ -109,6 +109,7 @@ pub async fn alter_table(
     locality: LocalityChange,
 ) -> Result<TableDetails> {
     check_change(node, &locality)?;
+    check_owner_can_end(node, &request.table, &locality)?;
     check_default_ttl(node, default_ttl_ms)?;
 
     let TableChange { table, new_name, replication, history_ms, read_replicas, read_replica_zone, dry_run } = request;

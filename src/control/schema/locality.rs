@@ -7,7 +7,9 @@ use trivet_base::catalog::Directory;
 use trivet_base::catalog::change::{LocalityChange, unknown_table};
 use trivet_base::runtime::timeout;
 use trivet_base::text;
-use trivet_base::types::{DeclaredLocality, Error, Partitioning, Result, TableDescriptor, TableId, is_mirrored};
+use trivet_base::types::{
+    DeclaredLocality, Error, Partitioning, Reason, Result, TableDescriptor, TableId, is_mirrored,
+};
 use trivet_node::{Node, owners};
 use trivet_projection::OwnerPath;
 use trivet_wire::proto::v1::Locality;
@@ -49,6 +51,26 @@ pub fn check_change(node: &Node, change: &LocalityChange) -> Result<()> {
     change.new_owner().map(OwnerPath::parse).transpose()?;
     let directory = node.directory();
     once_known(&directory, change.check_level(directory.level().level))
+}
+
+/// Refuses to remove or replace an owner while a shard of its table is down. The views would become global at once, so
+/// the fresh reads of all owners would fail. Foreign writes would still need their permits until the shard returns.
+pub fn check_owner_can_end(node: &Node, name: &str, change: &LocalityChange) -> Result<()> {
+    let directory = node.directory();
+    let Some(table) = directory.table_by_name(name) else { return Ok(()) };
+    let present = directory.locality(table.descriptor.id).and_then(|row| row.owner.as_deref());
+    let ends_owner = change.owner.is_some() && present.is_some() && present != change.new_owner();
+    if !ends_owner || change.is_copy {
+        return Ok(());
+    }
+
+    let Some(down) = table.shards.iter().find(|shard| node.member().seems_down(shard)) else { return Ok(()) };
+    let text = format!(
+        "{} has no majority, and without its owner every fresh read of a view would need that shard; nothing was \
+         changed: see `trivet cluster status`, and try again when the shard serves",
+        node.member().name_shard(down.id)
+    );
+    Err(Error::new(Reason::NotEnoughNodes, text))
 }
 
 /// The views of a table that an owner can make local, each with the path of that owner.

@@ -9,20 +9,16 @@ use crate::harness::{Cluster, eventually};
 use crate::load::connect;
 use crate::shoppers::await_local_views;
 
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice owners"]
-async fn rows_expire_behind_a_foreign_row_whose_owner_is_down() {
-    /// Long enough to set the owner and to kill a node.
-    const FOREIGN_TTL: Duration = Duration::from_secs(12);
-
-    let mut cluster = Cluster::relaxed(3).await;
+/// Three nodes. The shards of `t` have one replica each, on these nodes. The view `by_user` lies on node 1.
+async fn with_shards_on(nodes: &[u64]) -> Cluster {
+    let cluster = Cluster::relaxed(3).await;
     let client = connect(&cluster).await;
     cluster.trivet(&["cluster", "pause"]).ok();
-    cluster.trivet(&["table", "create", "t", "--hash", "--shards", "2", "--replication", "1"]).ok();
+    let shards = nodes.len().to_string();
+    cluster.trivet(&["table", "create", "t", "--hash", "--shards", &shards, "--replication", "1"]).ok();
     create_view(&cluster, "name = 'by_user'\nkind = 'rekeyed'\n[[sources]]\ntable = 't'\npartition_by = 'user'");
 
-    // Only the second shard of the table lies on node 3.
-    let sources = shards_in_order(&cluster, "t").await.into_iter().zip([1, 3]);
+    let sources = shards_in_order(&cluster, "t").await.into_iter().zip(nodes.iter().copied());
     for (shard, to) in sources.chain(cluster.shards("by_user").await.into_iter().map(|shard| (shard, 1))) {
         let hosts = hosts_of(&shard);
         let Some(&from) = hosts.first().filter(|_| !hosts.contains(&to)) else { continue };
@@ -33,6 +29,26 @@ async fn rows_expire_behind_a_foreign_row_whose_owner_is_down() {
         })
         .await;
     }
+    cluster
+}
+
+/// Gives `t` its owner, and kills the node of its third shard.
+async fn with_third_home_down() -> Cluster {
+    let mut cluster = with_shards_on(&[1, 2, 3]).await;
+    cluster.trivet(&["table", "alter", "t", "--owner", "user"]).ok();
+    await_local_views(&cluster, "t", &["by_user"]).await;
+    cluster.kill(3);
+    cluster
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice owners"]
+async fn rows_expire_behind_a_foreign_row_whose_owner_is_down() {
+    /// Long enough to set the owner and to kill a node.
+    const FOREIGN_TTL: Duration = Duration::from_secs(12);
+
+    let mut cluster = with_shards_on(&[1, 3]).await;
+    let client = connect(&cluster).await;
 
     // The row is older than the owner, so it has no permit.
     let [healthy, stranded] = [0, 1].map(|shard| name_in("user", shard, 2));
@@ -80,4 +96,57 @@ async fn a_transaction_in_two_phases_gets_the_permits_of_many_shards_within_its_
     let repeats = cluster.metric(1, "trivet_transaction_conflicts_total").await;
     assert!(repeats < TRANSACTIONS as f64, "{repeats} attempts were repeated");
     assert_eq!(listed(&connect(&cluster).await, &name_in("user", 0, SHARDS)).await, Ok(TRANSACTIONS));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice owners"]
+async fn a_transaction_does_not_keep_its_locks_while_the_home_of_a_foreign_row_is_down() {
+    /// Attempts that wait for the permit take half of the remaining time each, so a call has far fewer.
+    const ATTEMPTS_MIN: f64 = 20.0;
+    const REPEATS: &str = "trivet_transaction_conflicts_total";
+
+    let cluster = with_third_home_down().await;
+    let healthy = name_in("user", 0, 3);
+    let stranded = name_in("user", 2, 3);
+    let at_home = serde_json::json!({"table": "t", "put": format!("{{{healthy}}}:1"), "value": row_of(&healthy)});
+    let foreign = serde_json::json!({"table": "t", "put": name_in("foreign", 1, 3), "value": row_of(&stranded)});
+
+    // The node of the first key coordinates. So the permit is missing in a Prepare, and then in a Decide.
+    let file = cluster.root().join("transaction.jsonl");
+    for (coordinator, lines) in [(1, format!("{at_home}\n{foreign}")), (2, format!("{foreign}\n{at_home}"))] {
+        std::fs::write(&file, lines).expect("written");
+        eventually("the attempts end without waiting", || async {
+            let before = cluster.metric(coordinator, REPEATS).await;
+            let call = cluster.trivet(&["transact", &file.to_string_lossy(), "--deadline", "2s"]);
+            assert_ne!(call.code, 0, "the transaction needs the lost shard");
+
+            let attempts = cluster.metric(coordinator, REPEATS).await - before;
+            if attempts >= ATTEMPTS_MIN { Ok(()) } else { Err(attempts) }
+        })
+        .await;
+    }
+    assert_eq!(listed(&connect(&cluster).await, &healthy).await, Ok(0));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice owners"]
+async fn an_owner_is_not_removed_while_a_shard_is_down() {
+    let mut cluster = with_third_home_down().await;
+    let client = connect(&cluster).await;
+    let healthy = name_in("user", 0, 3);
+    cluster.trivet(&["put", "t", &format!("{{{healthy}}}:1"), &row_of(&healthy)]).ok();
+
+    eventually("the other nodes miss node 3", || async {
+        let rehearsal = cluster.trivet(&["table", "alter", "t", "--no-owner", "--dry-run", "--deadline", "1s"]);
+        if rehearsal.code == 0 { Err(rehearsal.out) } else { Ok(()) }
+    })
+    .await;
+    let refused = cluster.trivet(&["table", "alter", "t", "--no-owner"]);
+    assert!(refused.code == 1 && refused.err.contains("of table t has no majority"), "{}", refused.err);
+    assert_eq!(listed(&client, &healthy).await, Ok(1));
+
+    cluster.start(3);
+    cluster.healthy().await;
+    cluster.trivet(&["table", "alter", "t", "--no-owner"]).ok();
+    assert_eq!(listed(&client, &healthy).await, Ok(1));
 }
