@@ -354,6 +354,9 @@ pub fn candidates<'a>(
     made_at: &MadeAt,
     history: &History,
 ) -> Vec<Option<(Timestamp, &'a Found)>> {
+    // The creation names the empty table, although a leader with a slow clock stamps earlier versions afterwards.
+    let as_of = if as_of == history.created { Timestamp::ZERO } else { as_of };
+
     let all = versions.get(key);
     let before = all.and_then(|all| all.range(..=as_of).next_back()).map(|(timestamp, found)| (*timestamp, found));
     let began = |timestamp: Timestamp| {

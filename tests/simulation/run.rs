@@ -316,9 +316,15 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
     if let Some(transacting) = transacting {
         transacting.judge(&clients[0], clocks).await?;
     }
-    let history = history.lock();
+    let mut history = history.lock();
+    history.created = creation_of_table(&cluster).ok_or("no node knows the table")?;
     note_size(&history, &versions, report);
     oracle::judge(&plan, &history, &versions, clocks)
+}
+
+fn creation_of_table(cluster: &Cluster) -> Option<Timestamp> {
+    let mut directories = cluster.members.iter().filter_map(|member| Some(member.node()?.directory()));
+    directories.find_map(|directory| Some(directory.created(directory.table_by_name(TABLE)?.descriptor.id)))
 }
 
 fn note_size(history: &History, versions: &Versions, report: &Report) {

@@ -114,6 +114,8 @@ pub struct History {
     pub walks: Vec<Walking>,
     /// The changes that the followers received.
     pub followings: Vec<ReceivedChanges>,
+    /// When the table was created. A shard without versions reports this one, and a read as of it finds no row.
+    pub created: Timestamp,
 }
 
 /// The history, which all clients share.
