@@ -48,8 +48,8 @@ def main():
         report_of(cluster.begin_bench("--table", "shop", "--keys", "20000", "--load", "--mix", "read", "--time", "1s"))
         cluster.limit(wanted.cores)
         run(wanted, measure, leaders)
-        pauses = [int(cluster.metrics(node).get("trivet_storage_background_pauses_total", 0)) for node in cluster.nodes]
-        print(f"pauses of flushes and compactions, by node: {pauses}")
+        pauses = sum(cluster.metrics(node).get("trivet_storage_background_pauses_total", 0) for node in cluster.nodes)
+        print(f"| pauses of flushes and compactions | {pauses:.0f} |")
 
 
 def run(wanted, measure, leaders):
@@ -78,7 +78,7 @@ def run(wanted, measure, leaders):
     before = leaders()
     overload = measure(wanted.seconds, *(callers(wanted.times * enough) if wanted.unary else at(wanted.times * peak)))
     answered = say(f"{wanted.times:g} times the {'callers' if wanted.unary else 'peak'}", overload)
-    changed = "no leader changed" if leaders() == before else "LEADERS CHANGED"
+    changed = sum(before.get(shard) != leader for shard, leader in leaders().items())
 
     def p99(reports):
         return reports[0][0]["all"]["p99_us"]
@@ -86,9 +86,10 @@ def run(wanted, measure, leaders):
     ended = time.monotonic()
     while time.monotonic() < ended + 30 and p99(measure(1, *at(peak / 2))) >= 2 * p99(half):
         pass
-    print(f"\n{answered / peak:.0%} of the peak throughput; {changed}; "
-          f"half load is served as fast as before {time.monotonic() - ended:.0f} s later")
-    print(f"errors: {[report['errors'] for report, _ in overload]}")
+    print("\n| figure | measured |\n|---|---|")
+    print(f"| answered calls under overload ÷ the peak | {answered / peak:.2f} |")
+    print(f"| shards with a new leader, by election or by balancing | {changed} |")
+    print(f"| seconds until half of the peak is served as fast as before | {time.monotonic() - ended:.0f} |")
 
 
 # Callers that saturate the nodes.
