@@ -28,11 +28,14 @@ pub enum Edition {
     /// aggregate can hold a calculation. `min` and `max` of one field share their hidden rows. Needs
     /// [`Level::TIME_ORDER`].
     Fifth,
+    /// All expressions share one set of rules: a missing field, an unmatched join and a failed calculation are null. A
+    /// view counts the documents that it leaves out, and its steps combine freely. Needs [`Level::VIEW_NULLS`].
+    Sixth,
 }
 
 impl Edition {
     /// Edition of new views if all nodes know it.
-    pub const NEWEST: Edition = Edition::Fifth;
+    pub const NEWEST: Edition = Edition::Sixth;
 
     /// The newest edition that a node of this version knows.
     pub fn of_version(version: &str) -> Edition {
@@ -47,13 +50,30 @@ impl Edition {
 
     /// The newest edition that a cluster at this feature level can use.
     pub fn of_level(level: Level) -> Edition {
-        if level >= Level::TIME_ORDER {
+        if level >= Level::VIEW_NULLS {
+            Edition::Sixth
+        } else if level >= Level::TIME_ORDER {
             Edition::Fifth
         } else if level >= Level::TRANSACTIONS {
             Edition::Fourth
         } else {
             Edition::Third
         }
+    }
+
+    /// Whether a missing field, an unmatched join and a failed calculation all count as null.
+    pub fn has_sql_nulls(self) -> bool {
+        self >= Edition::Sixth
+    }
+
+    /// Whether a view stores the exact number of documents that it leaves out.
+    pub fn counts_omissions(self) -> bool {
+        self >= Edition::Sixth
+    }
+
+    /// Whether joins and fetches reach into lists and counters, and aggregates can use each other.
+    pub fn combines_steps(self) -> bool {
+        self >= Edition::Sixth
     }
 
     /// Whether views read texts such as `2030-01-01T12:00:00Z` as times.
@@ -91,6 +111,7 @@ impl From<u32> for Edition {
             2 => Edition::Second,
             3 => Edition::Third,
             4 => Edition::Fourth,
+            5 => Edition::Fifth,
             _ => Edition::NEWEST,
         }
     }
@@ -104,6 +125,7 @@ impl From<Edition> for u32 {
             Edition::Third => 3,
             Edition::Fourth => 4,
             Edition::Fifth => 5,
+            Edition::Sixth => 6,
         }
     }
 }

@@ -81,6 +81,8 @@ impl Level {
     pub const FAMILIES: Level = Level(5);
     /// From this level on, source shards store how far their views are delivered, so views need no empty updates.
     pub const DELIVERY_MARKS: Level = Level(5);
+    /// From this level on, new views follow [`Edition::Sixth`](super::Edition::Sixth).
+    pub const VIEW_NULLS: Level = Level(5);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::OWNERS;
 
