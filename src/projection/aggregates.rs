@@ -5,7 +5,11 @@ use std::str::FromStr;
 use trivet_base::types::{Error, Result};
 
 use super::excerpt::shortened;
+use super::filter::token_length;
 use super::paths::check_path;
+
+/// The names of the aggregate functions.
+pub(crate) const NAMES: [&str; 6] = ["count", "count_distinct", "sum", "avg", "min", "max"];
 
 /// A value in the row of a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -84,6 +88,10 @@ pub(crate) enum Measure {
     Function(Function),
     /// The number of different values of this field.
     CountDistinct(String),
+    /// The number of values of this field that are not null.
+    CountValues(String),
+    /// A value that is computed from other aggregates (see `formulas`).
+    Formula,
 }
 
 impl Measure {
@@ -91,7 +99,8 @@ impl Measure {
     pub fn path(&self) -> Option<&str> {
         match self {
             Measure::Function(function) => function.path(),
-            Measure::CountDistinct(path) => Some(path),
+            Measure::CountDistinct(path) | Measure::CountValues(path) => Some(path),
+            Measure::Formula => None,
         }
     }
 }
@@ -100,12 +109,44 @@ impl FromStr for Measure {
     type Err = Error;
 
     fn from_str(text: &str) -> Result<Measure> {
-        match text.trim().strip_suffix(')').and_then(|text| text.split_once('(')) {
-            Some((name, path)) if name.trim() == "count_distinct" => {
-                check_path("an aggregate", path.trim())?;
-                Ok(Measure::CountDistinct(path.trim().to_owned()))
-            }
+        let call = text.trim().strip_suffix(')').and_then(|text| text.split_once('('));
+        let checked = |path: &str| check_path("an aggregate", path.trim()).map(|()| path.trim().to_owned());
+
+        let measure = match call.map(|(name, argument)| (name.trim(), argument.trim())) {
+            Some(("count_distinct", path)) => checked(path).map(Measure::CountDistinct),
+            Some(("count", _)) if is_formula(text) => Ok(Measure::Formula),
+            Some(("count", "" | "*")) => Ok(Measure::Function(Function::Count)),
+            Some(("count", path)) => match path.split_once(' ') {
+                Some(("distinct" | "DISTINCT", path)) => checked(path).map(Measure::CountDistinct),
+                _ => checked(path).map(Measure::CountValues),
+            },
             _ => text.parse().map(Measure::Function),
+        };
+        // The fifth edition reads `sum(a) / sum(b)` as the sum of a field named `a) / sum(b`.
+        measure.or_else(|error| if is_formula(text) { Ok(Measure::Formula) } else { Err(error) })
+    }
+}
+
+/// Whether the text of an aggregate is anything else than one call of an aggregate function.
+pub(crate) fn is_formula(text: &str) -> bool {
+    let text = text.trim();
+    let (name, rest) = text.split_at(token_length(text));
+    // The name of a field can have an unpaired quote or bracket.
+    let is_call = || rest.trim_start().starts_with('(') && argument_length(rest).is_none_or(|it| it == rest.len());
+    text != "count" && !(NAMES.contains(&name) && is_call())
+}
+
+/// The bytes up to the end of the first pair of brackets. `None` if it does not end.
+pub(crate) fn argument_length(text: &str) -> Option<usize> {
+    let mut length = 0;
+    let mut depth = 0;
+    while length < text.len() {
+        let token = &text[length..length + token_length(&text[length..])];
+        length += token.len();
+        depth += i32::from(token == "(") - i32::from(token == ")");
+        if token == ")" && depth == 0 {
+            return Some(length);
         }
     }
+    None
 }

@@ -6,17 +6,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 use trivet_base::types::{Edition, Result};
 
+use super::contribution::Findings;
 use super::definition::{Definition, Kind, PATH_BYTES_MAX};
-use super::document::without_mark;
+use super::document::{without_mark, without_piece};
 use super::elements::{DocumentFields, counter_document, counter_of, path_inside};
 use super::filter::{ExpressionPlace, Filter};
 use super::number_forms::NumberForms;
 use super::projector::Projector;
 use super::related::{Fetch, Join, KEY_FIELD, our_fields};
 use super::source::Source;
+use super::source_expressions::SourceExpressions;
 
 /// Number of documents that are examined closely: for the forms of numbers, and for names to suggest for misspelt ones.
 const EXAMINED_CLOSELY: u64 = 100;
+/// Number of documents whose results are compared with those of SQL.
+const COMPARED_WITH_SQL: u64 = 10_000;
 /// Maximum number of field names remembered.
 const NAMES_MAX: usize = 256;
 /// Maximum nesting depth of the field names remembered.
@@ -43,7 +47,8 @@ pub struct Census {
     /// The names of those fields that hold a list.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub lists: BTreeSet<String>,
-    /// Warnings about the way in which documents write numbers. They contain no values.
+    /// Warnings about values that count as null, and about the way in which documents write numbers. They contain no
+    /// values.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub remarks: BTreeSet<String>,
 }
@@ -57,7 +62,11 @@ pub struct Surveyor {
     is_counter: bool,
     /// Whether the documents come from a join, which marks the bad ones.
     is_joined: bool,
+    table: String,
     for_each: Option<String>,
+    element_joins: Vec<String>,
+    /// The paths that may lead through lists.
+    through_lists: BTreeSet<String>,
     /// The fields that each calculation in an aggregate reads.
     operands: BTreeMap<String, BTreeSet<String>>,
     number_forms: NumberForms,
@@ -68,16 +77,31 @@ impl Surveyor {
     /// Starts without findings. The projector must have been compiled from this definition for this edition.
     pub fn compile(definition: &Definition, source: usize, projector: Projector, edition: Edition) -> Result<Surveyor> {
         let newest =
-            (edition != Edition::NEWEST).then(|| Projector::compile(definition, Edition::NEWEST)).transpose()?;
+            (edition != Edition::NEWEST).then(|| Projector::compile(definition, Edition::NEWEST).ok()).flatten();
+        let definition = &*definition.without_formulas(edition)?;
         let operands = definition.operands_of(source, edition)?;
         let census = Census { lacking: definition.fields_of(source, &operands)?, ..Census::default() };
 
         let declared = definition.sources.get(source);
-        let is_counter = declared.is_some_and(|source| source.counter);
-        let is_joined = declared.is_some_and(|source| !source.joins.is_empty());
-        let for_each = declared.and_then(|source| source.for_each.clone());
-        let number_forms = declared.map(|source| NumberForms::new(definition, source)).unwrap_or_default();
-        Ok(Surveyor { source, projector, newest, is_counter, is_joined, for_each, operands, number_forms, census })
+        let mut through_lists = census.lacking.clone();
+        for path in declared.map(|source| definition.paths_without_lists(source, edition)).unwrap_or_default() {
+            through_lists.remove(&path);
+        }
+
+        Ok(Surveyor {
+            source,
+            projector,
+            newest,
+            is_counter: declared.is_some_and(|source| source.counter),
+            is_joined: declared.is_some_and(|source| !source.joins.is_empty()),
+            table: declared.map(|source| source.table.clone()).unwrap_or_default(),
+            for_each: declared.and_then(|source| source.for_each.clone()),
+            element_joins: declared.map(Source::joins_beside_elements).unwrap_or_default(),
+            through_lists,
+            operands,
+            number_forms: declared.map(|source| NumberForms::new(definition, source)).unwrap_or_default(),
+            census,
+        })
     }
 
     /// Adds a row of the source to the findings.
@@ -85,11 +109,24 @@ impl Surveyor {
         let census = &mut self.census;
         census.documents += 1;
 
-        match self.projector.contributions(self.source, key, value) {
+        let warnings = (census.documents <= COMPARED_WITH_SQL).then(BTreeSet::new);
+        let mut findings = Findings { warnings, ..Findings::default() };
+        let parts = self.projector.examine(self.source, key, value, &mut findings);
+        census.remarks.extend(findings.into_remarks(&self.table));
+
+        if self.table == "orders" && is_row_of_order_service(key) && !parts.as_ref().is_ok_and(Vec::is_empty) {
+            let remark = "the table orders also has rows that are no orders: add where = \"!key.startsWith('{')\"";
+            census.remarks.insert(remark.to_owned());
+        }
+
+        match parts {
             Ok(parts) => {
                 census.belonging += u64::from(!parts.is_empty());
                 if !parts.is_empty() && census.belonging <= EXAMINED_CLOSELY {
                     self.number_forms.examine(value, &mut census.remarks);
+                }
+                if !parts.is_empty() && census.belonging <= COMPARED_WITH_SQL {
+                    self.number_forms.examine_types(value, &mut census.remarks);
                 }
 
                 let differs = |newest: &Projector| {
@@ -105,16 +142,22 @@ impl Surveyor {
         }
 
         // Look for fields in the document that paths read: without the mark of a join, and a counter as an object.
-        let value = if self.is_joined { without_mark(value).1 } else { value };
+        let value = if self.is_joined { without_mark(without_piece(value).1).1 } else { value };
         let counter = if self.is_counter { counter_of(value).map(counter_document) } else { None };
         let value = counter.as_ref().map_or(value, |counter| counter.as_bytes());
         let list = self.for_each.as_deref();
 
         if !census.lacking.is_empty()
-            && let Ok(fields) = DocumentFields::parse(value, list)
+            && let Ok(mut fields) = DocumentFields::parse(value, list)
         {
+            fields.element_joins = &self.element_joins;
+            fields.is_lenient = true;
             let elements = fields.elements().unwrap_or_default();
-            census.lacking.retain(|path| !fields.has(path, &elements));
+            let is_in_list = |path: &str| {
+                let has_values = |path| elements.iter().any(|element| fields.values(path, element).next().is_some());
+                self.through_lists.get(path).is_some_and(|path| has_values(path))
+            };
+            census.lacking.retain(|path| !fields.has(path, &elements) && !is_in_list(path));
             // A document with the field `km/h` needs neither `km` nor `h`.
             for (_, operands) in self.operands.iter().filter(|(name, _)| fields.has(name, &elements)) {
                 census.lacking.retain(|path| !operands.contains(path));
@@ -133,6 +176,11 @@ impl Surveyor {
     pub fn census(self) -> Census {
         self.census
     }
+}
+
+/// Whether this is one of the rows that the order service keeps beside its orders.
+fn is_row_of_order_service(key: &[u8]) -> bool {
+    key.starts_with(b"{/shop}/") || [&b"}/taken"[..], b"}/archived"].iter().any(|end| key.ends_with(end))
 }
 
 /// Remembers the paths of fields, also in the first element of the list in `for_each`.
@@ -280,10 +328,28 @@ impl Definition {
         Ok(fields)
     }
 
+    /// The paths of a source that find no value inside a list, other than that of `for_each`.
+    fn paths_without_lists(&self, source: &Source, edition: Edition) -> Vec<String> {
+        if !edition.combines_steps() {
+            return source.paths().into_iter().chain(self.aggregated_paths()).collect();
+        }
+        let include = source.include.clone().filter(|_| source.distinct);
+        Source { include, ..source.clone() }.paths()
+    }
+
     /// The fields of a source that each calculation in an aggregate reads.
     fn operands_of(&self, source: usize, edition: Edition) -> Result<BTreeMap<String, BTreeSet<String>>> {
         let mut operands = BTreeMap::new();
         let Some(declared) = self.sources.get(source) else { return Ok(operands) };
+        if edition.has_sql_nulls() {
+            for expression in SourceExpressions::compile(self, declared)?.iter() {
+                if let ExpressionPlace::Aggregate(calculation) = &expression.place {
+                    operands.insert(calculation.clone(), expression.expected_fields(declared.for_each.as_deref()));
+                }
+            }
+            return Ok(operands);
+        }
+
         for (expression, usage) in self.expressions_of(declared, edition) {
             if let ExpressionPlace::Aggregate(calculation) = usage.place {
                 operands.insert(calculation, Filter::fields(&expression, declared.for_each.as_deref())?);
@@ -298,12 +364,15 @@ impl Definition {
         let Some(declared) = self.sources.get(source) else { return Ok(fields) };
         fields.extend(declared.for_each.clone());
         fields.extend(declared.paths().into_iter().filter(|path| !declared.fields.contains_key(path)));
-        for (expression, _) in declared.expressions() {
-            fields.extend(Filter::fields(expression, declared.for_each.as_deref())?);
+        for expression in SourceExpressions::compile(self, declared)?.iter() {
+            if !matches!(expression.place, ExpressionPlace::Aggregate(_)) {
+                fields.extend(expression.expected_fields(declared.for_each.as_deref()));
+            }
         }
 
         fields.retain(|path| !is_fetched(path, &declared.joins, &declared.fetches));
-        fields.extend(our_fields(&declared.joins).filter(|path| *path != KEY_FIELD).cloned());
+        let is_stored = |path: &&String| *path != KEY_FIELD && !declared.fields.contains_key(*path);
+        fields.extend(our_fields(&declared.joins).filter(is_stored).cloned());
         // An aggregate fetches by the values of its rows, which the definition has checked.
         for (_, fetch) in declared.fetches.iter().filter(|_| self.kind != Kind::Aggregate) {
             let template = fetch.template()?;
@@ -343,7 +412,7 @@ sum = "sum(amount)"
     }
 
     fn order(user: &str, state: &str, amount: &str) -> String {
-        format!(r#"{{"user":{{"id":{user}}},"state":"{state}","lines":[],"amount":{amount}}}"#)
+        format!(r#"{{"user":{{"id":{user}}},"state":"{state}","lines":[{{"n":1}}],"amount":{amount}}}"#)
     }
 
     #[test]

@@ -21,6 +21,7 @@ use super::contribution::Contribution;
 use super::decimal::Decimal;
 use super::definition::Kind;
 use super::key;
+use super::omissions;
 use super::projector::Projector;
 use super::window::{GroupSummary, Window, is_of_group};
 
@@ -44,7 +45,7 @@ impl ViewSum {
         for (rest, value) in &part.rows {
             self.add_single(&key::under(&part.tag, rest), value);
         }
-        if self.kind == Kind::Aggregate {
+        if self.kind == Kind::Aggregate || omissions::is_tag(&part.tag) {
             self.add_totals(&part.tag, part.count, &part.sums);
         }
     }
@@ -170,7 +171,8 @@ impl StoredSum {
             self.found.sum.add_single(row_key, &value);
         }
 
-        let Some((tag, rest)) = split_key(row_key).filter(|_| self.projector.kind() != Kind::Rekeyed) else {
+        let Some((tag, rest)) = split_key(row_key).filter(|(tag, _)| self.projector.kind_of(tag) != Kind::Rekeyed)
+        else {
             if !is_single {
                 self.found.broken.insert(bucket_name(row_key));
             }
@@ -210,8 +212,9 @@ impl StoredSum {
     }
 
     fn check_group(&mut self, StoredGroup { mut group, visible, totals }: StoredGroup) -> Result<()> {
-        if self.projector.kind() == Kind::Aggregate {
-            let parsed = totals.as_ref().and_then(|stored| GroupTotals::parse(stored, self.projector.sum_count()));
+        if self.projector.kind_of(&group.tag) == Kind::Aggregate {
+            let sum_count = self.projector.sum_count(&group.tag);
+            let parsed = totals.as_ref().and_then(|stored| GroupTotals::parse(stored, sum_count));
             let Some(GroupTotals { count, sums }) = parsed else {
                 self.found.broken.insert(&group.tag);
                 return Ok(());

@@ -1,24 +1,22 @@
-//! Compiles and evaluates the computed fields of a source: those in `fields`, and the calculations in aggregates.
+//! Compiles and evaluates the computed fields of a source in the fifth edition: those in `fields`, and the calculations
+//! in aggregates.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{self, Edition, Error};
 
-use super::definition::{DEFINITION_BYTES_MAX, Definition};
+use super::definition::Definition;
 use super::elements::{ComputedValues, DocumentFields, Element, path_inside};
 use super::excerpt::shortened;
 use super::filter::{self, ExpressionPlace, ExpressionUsage, Filter, calculation_in_cel, is_calculation};
 use super::source::Source;
-use super::time_zone::{TimeZones, ZoneOffsets};
+use super::time_zone::TimeZones;
 
 /// Longest value of a computed field, in bytes of JSON. Another limit would change the rows of existing views.
 const COMPUTED_BYTES_MAX: usize = 16 << 10;
-/// Maximum number of time zones in a definition. The offsets of one take up to 6 KiB.
-const TIME_ZONES_MAX: usize = 8;
 
 /// The compiled computed fields of a source.
+#[derive(Default)]
 pub struct ComputedFields(Vec<(String, Filter)>);
 
 impl ComputedFields {
@@ -90,7 +88,7 @@ fn check_operands(source: &Source, calculation: &str, expression: &str) -> types
 }
 
 /// Checks the uses of a field that differs between the elements which `distinct` puts into one row.
-fn check_field_of_elements(source: &Source, name: &str) -> types::Result<()> {
+pub fn check_field_of_elements(source: &Source, name: &str) -> types::Result<()> {
     if source.order_by.iter().any(|order| order.path == name) {
         return Err(Error::invalid(format!(
             "with distinct, a row holds several elements, so order_by cannot name {name}: use a field without `item`"
@@ -125,52 +123,7 @@ pub fn expression_of_calculation(source: &Source, calculation: &str) -> types::R
 }
 
 impl Definition {
-    /// Adds the offsets of the named time zones that the definition lacks, from this build, and removes unused ones.
-    pub fn with_time_zones(mut self, edition: Edition) -> types::Result<Definition> {
-        let zones = self.zone_offsets(edition)?;
-        self.time_zones = zones.into_iter().map(|(name, offsets)| (name, offsets.to_string())).collect();
-
-        if self.to_json().len() > DEFINITION_BYTES_MAX {
-            return Err(Error::invalid(format!(
-                "as JSON with the offsets of its time zones, the definition has more than {DEFINITION_BYTES_MAX} \
-                 bytes: shorten it"
-            )));
-        }
-        Ok(self)
-    }
-
-    /// The time zones that the expressions name. The definition of an existing view contains all of them.
-    pub(crate) fn zone_offsets(&self, edition: Edition) -> types::Result<TimeZones> {
-        let mut names = BTreeSet::new();
-        for (text, usage) in self.sources.iter().flat_map(|source| self.expressions_of(source, edition)) {
-            if usage.place != ExpressionPlace::Where {
-                names.extend(Filter::zone_names(&text).map_err(|error| usage.locate(error))?);
-            }
-        }
-        if names.len() > TIME_ZONES_MAX {
-            return Err(Error::invalid(format!(
-                "a view names at most {TIME_ZONES_MAX} time zones, not {}",
-                names.len()
-            )));
-        }
-
-        let mut zones = TimeZones::new();
-        for name in names {
-            let shown = shortened(&name);
-            let offsets = match self.time_zones.get(&name).filter(|_| !planted::is(Bug::ZoneFromBuild)) {
-                Some(stored) => ZoneOffsets::parse(stored).ok_or_else(|| {
-                    format!("the offsets of {shown} are invalid: remove time_zones from the definition")
-                }),
-                None => ZoneOffsets::of_this_build(&name).ok_or_else(|| {
-                    format!("there is no time zone '{shown}': give date a name like 'Europe/Berlin', or an offset")
-                }),
-            };
-            zones.insert(name, offsets.map_err(Error::invalid)?);
-        }
-        Ok(zones)
-    }
-
-    /// All expressions that a view of this edition evaluates for a source.
+    /// All expressions that a view of one of the first five editions evaluates for a source.
     pub(crate) fn expressions_of(&self, source: &Source, edition: Edition) -> Vec<(String, ExpressionUsage)> {
         let mut all: Vec<_> = source.expressions().map(|(text, usage)| (text.to_owned(), usage)).collect();
         if edition.calculates_in_aggregates() {

@@ -9,15 +9,16 @@ use trivet_base::types::{self, Edition, percent_encoded};
 
 use super::aggregates::Measure;
 use super::average::counted;
-use super::computed::ComputedFields;
+use super::computed::{ComputedFields, check_field_of_elements};
 use super::decimal::Decimal;
-use super::definition::{Definition, Function, Kind};
-use super::document::{Document, Scalar, scalar_of, without_mark};
+use super::definition::{BadDocuments, Definition, Function, Kind};
+use super::document::{Document, Scalar, scalar_of, without_mark, without_piece};
 use super::elements::{DocumentFields, Element, counter_document, counter_of};
 use super::filter::{ExpressionPlace, Filter, FilterRun};
 use super::key::{self, VIEW_KEY_BYTES_MAX};
 use super::order::{canonical_json, ordering, sort_value};
 use super::source::{PartitionValue, Source};
+use super::source_expressions::{DocumentRun, EvaluatedDocument, SourceExpressions, partition_path};
 use super::spelling::Spelling;
 use super::time_zone::TimeZones;
 
@@ -43,6 +44,27 @@ pub struct Contribution {
     pub(crate) sums: Vec<Decimal>,
 }
 
+/// What the evaluation of a document finds besides its contributions.
+#[derive(Default)]
+pub(crate) struct Findings {
+    /// Its values for `count_distinct`, each as `SUM/TAG/VALUE`. SUM is the position of the count among the sums of the
+    /// group.
+    pub distinct: BTreeSet<String>,
+    /// Why the first of its values that count as null could not be used.
+    pub flaw: Option<String>,
+    /// The warnings about its expressions. `None` if the caller needs none.
+    pub warnings: Option<BTreeSet<String>>,
+}
+
+impl Findings {
+    /// The flaw and the warnings, as sentences about the documents of this table.
+    pub fn into_remarks(self, table: &str) -> impl Iterator<Item = String> {
+        let flaw = self.flaw.map(|why| format!("a value of some documents in {table} counts as null: {why}"));
+        flaw.into_iter()
+            .chain(self.warnings.into_iter().flatten().map(move |warning| format!("for {table}, {warning}")))
+    }
+}
+
 /// A compiled source, which turns each of its rows into contributions.
 pub(crate) struct Contributor {
     declared: Source,
@@ -58,10 +80,25 @@ pub(crate) struct Contributor {
     tag_prefix: String,
     /// See [`shared_members`].
     shared: Vec<Option<u8>>,
-    filter: Option<Filter>,
-    computed: ComputedFields,
-    /// The name of each value of the tag, and its expression unless it is a field.
-    partition: Vec<(String, Option<Filter>)>,
+    /// Whether a value that cannot be used makes its document bad, because the view must stop at it.
+    is_strict: bool,
+    element_joins: Vec<String>,
+    expressions: EditionExpressions,
+    partition: Vec<TagValue>,
+}
+
+/// The `where` and the computed fields of a source.
+enum EditionExpressions {
+    UpToFifth { filter: Option<Box<Filter>>, computed: ComputedFields },
+    FromSixth { expressions: Box<SourceExpressions>, zones: Arc<TimeZones> },
+}
+
+/// One of the values of a tag.
+struct TagValue {
+    name: String,
+    /// The path that reads it, unless it has an expression of an edition before the sixth.
+    path: String,
+    expression: Option<Filter>,
 }
 
 /// The row whose contributions are being computed. `value` and `document` differ only for a counter.
@@ -71,6 +108,8 @@ struct SourceRow<'a> {
     value: &'a [u8],
     /// The document that paths and expressions read.
     document: &'a [u8],
+    /// If the document has only one of the many matches of a join: the name of that match.
+    piece: Option<&'a str>,
     fields: DocumentFields<'a>,
 }
 
@@ -87,15 +126,28 @@ impl Contributor {
         let compile = |text: &str, place| Filter::compile_for(text, declared.usage(place), edition, zones.clone());
 
         let mut partition = Vec::new();
-        for value in declared.partition().iter() {
-            partition.push(match value {
+        for (place, value) in declared.partition().iter().enumerate() {
+            let (path, expression) = match value {
                 PartitionValue::Field(path) => (path.clone(), None),
-                PartitionValue::Computed { name, expression } => {
-                    (name.clone(), Some(compile(expression, ExpressionPlace::Partition)?))
+                PartitionValue::Computed { .. } if edition.has_sql_nulls() => (partition_path(place), None),
+                PartitionValue::Computed { expression, .. } => {
+                    (String::new(), Some(compile(expression, ExpressionPlace::Partition)?))
                 }
-            });
+            };
+            partition.push(TagValue { name: value.name().to_owned(), path, expression });
         }
-        let filter = declared.filter.as_deref().map(|text| compile(text, ExpressionPlace::Where)).transpose()?;
+
+        let expressions = if edition.has_sql_nulls() {
+            let expressions = SourceExpressions::compile(definition, &declared)?;
+            for name in expressions.fields_of_elements().filter(|_| declared.distinct) {
+                check_field_of_elements(&declared, name)?;
+            }
+            EditionExpressions::FromSixth { expressions: expressions.into(), zones: zones.clone() }
+        } else {
+            let filter = declared.filter.as_deref().map(|text| compile(text, ExpressionPlace::Where)).transpose()?;
+            let computed = ComputedFields::new(definition, &declared, edition, zones)?;
+            EditionExpressions::UpToFifth { filter: filter.map(Box::new), computed }
+        };
 
         Ok(Contributor {
             number,
@@ -106,8 +158,9 @@ impl Contributor {
             counts_distinct: definition.counts_distinct(),
             tag_prefix: tag_prefix.to_owned(),
             shared: shared_members(definition, edition)?,
-            filter,
-            computed: ComputedFields::new(definition, &declared, edition, zones)?,
+            is_strict: definition.on_bad_document == BadDocuments::Stop,
+            element_joins: declared.joins_beside_elements(),
+            expressions,
             partition,
             declared,
         })
@@ -125,32 +178,32 @@ impl Contributor {
     }
 
     /// The contributions of a source row, in the order of their tags. Empty if it does not belong to the view.
-    ///
-    /// Adds the row's values for `count_distinct` to `distinct`, each as `SUM/TAG/VALUE`. SUM is the position of the count
-    /// among the sums of the group.
-    pub fn contributions(
-        &self,
-        key: &[u8],
-        value: &[u8],
-        distinct: &mut BTreeSet<String>,
-    ) -> Result<Vec<Contribution>> {
-        if !self.declared.joins.is_empty()
-            && let (Some(why), _) = without_mark(value)
-        {
-            return Err(why);
+    pub fn contributions(&self, key: &[u8], value: &[u8], findings: &mut Findings) -> Result<Vec<Contribution>> {
+        // A join has read a counter as a document already.
+        let is_joined = !self.declared.joins.is_empty();
+        let (piece, value) = if is_joined { without_piece(value) } else { (None, value) };
+        if is_joined && let (Some(why), _) = without_mark(value) {
+            return self.of_unreadable(key, why);
         }
-        if !self.declared.counter {
-            return self.of_document(key, value, value, distinct);
+        if is_joined || !self.declared.counter {
+            return self.of_document(key, value, value, piece, findings);
         }
 
-        match counter_of(value) {
-            Some(counter) => {
-                self.of_document(key, counter.to_string().as_bytes(), counter_document(counter).as_bytes(), distinct)
+        let Some(counter) = counter_of(value) else {
+            return self.of_unreadable(key, "it is not a counter (a decimal integer of 64 bits)".to_owned());
+        };
+        self.of_document(key, counter.to_string().as_bytes(), counter_document(counter).as_bytes(), None, findings)
+    }
+
+    /// A row that is no document is bad, unless `where` excludes it by its key.
+    fn of_unreadable(&self, key: &[u8], why: String) -> Result<Vec<Contribution>> {
+        let is_excluded = match &self.expressions {
+            EditionExpressions::FromSixth { expressions, zones } => expressions.excludes_key(key, zones),
+            EditionExpressions::UpToFifth { filter, .. } => {
+                self.declared.counter && filter.as_ref().is_some_and(|filter| filter.passes(key, b"{}") == Ok(false))
             }
-            // `where` can exclude the other rows of a table by their keys.
-            None if self.filter.as_ref().is_some_and(|filter| filter.passes(key, b"{}") == Ok(false)) => Ok(Vec::new()),
-            None => Err("it is not a counter (a decimal integer of 64 bits)".to_owned()),
-        }
+        };
+        if is_excluded { Ok(Vec::new()) } else { Err(why) }
     }
 
     fn of_document<'a>(
@@ -158,12 +211,21 @@ impl Contributor {
         key: &'a [u8],
         value: &'a [u8],
         document: &'a [u8],
-        distinct: &mut BTreeSet<String>,
+        piece: Option<&'a str>,
+        findings: &mut Findings,
     ) -> Result<Vec<Contribution>> {
-        let fields = DocumentFields::parse(document, self.declared.for_each.as_deref())?;
-        let mut input = SourceRow { key, value, document, fields };
-        let Some(elements) = self.passing_elements(&input)? else { return Ok(Vec::new()) };
-        let computed = self.computed.evaluate(key, &input.fields, &elements)?;
+        let mut fields = match DocumentFields::parse(document, self.declared.for_each.as_deref()) {
+            Ok(fields) => fields,
+            Err(why) => return self.of_unreadable(key, why),
+        };
+        fields.element_joins = &self.element_joins;
+        fields.is_lenient = self.edition.has_sql_nulls();
+
+        let mut input = SourceRow { key, value, document, piece, fields };
+        let EvaluatedDocument { elements, computed } = self.evaluate(&input, findings.warnings.as_mut())?;
+        if elements.is_empty() {
+            return Ok(Vec::new());
+        }
         input.fields.computed = &computed;
 
         let by_tag = self.elements_by_tag(&input, elements)?;
@@ -175,34 +237,36 @@ impl Contributor {
             check_key(&part.tag, &key::totals())?;
             match self.kind {
                 Kind::Rekeyed => self.add_visible_rows(&mut part, &input, &elements)?,
-                Kind::Aggregate => self.add_aggregates(&mut part, &input, &elements, distinct)?,
+                Kind::Aggregate => self.add_aggregates(&mut part, &input, &elements, &mut findings.distinct)?,
                 Kind::Merged => {
-                    let rest = [&key::members_of_part(self.number)[..], key].concat();
+                    let mut rest = [&key::members_of_part(self.number)[..], key].concat();
+                    rest.extend(piece.into_iter().flat_map(|piece| [0].into_iter().chain(piece.bytes())));
                     part.add_row(&input, rest, self.row(&input, &elements))?;
                 }
             }
             all.push(part);
         }
-        Ok(all)
+
+        findings.flaw = input.fields.flaw();
+        findings.flaw.take_if(|_| self.is_strict).map_or(Ok(all), Err)
     }
 
-    /// The elements that pass `where`. `None` if it excludes the whole document.
-    fn passing_elements<'a>(&self, input: &SourceRow<'a>) -> Result<Option<Vec<Element<'a>>>> {
-        let mut condition = match &self.filter {
-            Some(filter) if filter.uses_item() => filter.run_on(input.key, input.document)?,
-            Some(filter) if !filter.passes_parsed(input.key, input.document, input.fields.document())? => {
-                return Ok(None);
+    /// Selects the elements that pass `where`, and computes their fields.
+    fn evaluate<'a>(
+        &'a self,
+        input: &SourceRow<'a>,
+        warnings: Option<&mut BTreeSet<String>>,
+    ) -> Result<EvaluatedDocument<'a>> {
+        let SourceRow { key, fields, .. } = input;
+        match &self.expressions {
+            EditionExpressions::FromSixth { expressions, zones } => {
+                expressions.evaluate(DocumentRun { key, fields, zones, warnings })
             }
-            _ => return input.fields.elements().map(Some),
-        };
-
-        let mut passing = Vec::new();
-        for element in input.fields.elements()? {
-            if condition.passes(element.raw)? {
-                passing.push(element);
+            EditionExpressions::UpToFifth { filter, computed } => {
+                let elements = passing_elements(filter.as_deref(), input)?;
+                Ok(EvaluatedDocument { computed: computed.evaluate(key, fields, &elements)?, elements })
             }
         }
-        Ok(Some(passing))
     }
 
     /// Groups elements by their tags.
@@ -213,18 +277,21 @@ impl Contributor {
     ) -> Result<BTreeMap<String, Vec<Element<'a>>>> {
         let mut by_tag: BTreeMap<String, Vec<Element<'a>>> = BTreeMap::new();
         let run = |filter: &'a Filter| filter.run_on(input.key, input.document);
-        let runs = self.partition.iter().map(|(_, expression)| expression.as_ref().map(run).transpose());
+        let runs = self.partition.iter().map(|value| value.expression.as_ref().map(run).transpose());
         let mut runs: Vec<Option<FilterRun<'a>>> = runs.collect::<Result<_>>()?;
 
         for element in elements {
-            let mut values: Vec<Cow<'a, str>> = Vec::with_capacity(runs.len());
-            for ((name, _), run) in self.partition.iter().zip(&mut runs) {
-                values.push(match run {
-                    Some(run) => Cow::Owned(run.text(name, element.raw)?),
-                    None => key::text_of(input.fields.scalar(name, &element)?)
-                        .ok_or_else(|| format!("the field {name} is missing or empty"))?,
-                });
-            }
+            let values = self.partition.iter().zip(&mut runs).map(|(TagValue { name, path, .. }, run)| match run {
+                Some(run) => run.text(name, element.raw).map(Cow::Owned),
+                None => tag_text(input, name, path, &element),
+            });
+            let mut values = match values.collect::<Result<Vec<Cow<'a, str>>>>() {
+                Ok(values) => values,
+                Err(why) => {
+                    input.fields.reject_value(why)?;
+                    continue;
+                }
+            };
             for path in &self.declared.group_by {
                 values.push(canonical_json(input.fields.scalar(path, &element)?));
             }
@@ -237,7 +304,9 @@ impl Contributor {
             input.fields.produce(tag.len())?;
             by_tag.entry(tag).or_default().push(element);
         }
-        Ok(by_tag)
+
+        // An element without a partition is left out. Its document is bad if no other element has one.
+        by_tag.is_empty().then(|| input.fields.flaw()).flatten().map_or(Ok(by_tag), Err)
     }
 
     /// The value of the row for these elements: for all of them with `distinct`, otherwise for the first.
@@ -269,6 +338,7 @@ impl Contributor {
             rest.extend([spellings.as_str(), self.number_in_keys.as_str(), "/", &percent_encoded(input.key)]);
             if self.declared.has_row_per_element() {
                 rest.push_str(&format!("/{:03}", together[0].index));
+                rest.extend(input.piece.into_iter().flat_map(|piece| ["/", piece]));
             }
             part.add_row(input, rest.into_bytes(), self.row(input, together))?;
         }
@@ -288,6 +358,12 @@ impl Contributor {
                     part.add_distinct_values(input, path, elements, distinct)?;
                     continue;
                 }
+                Measure::CountValues(path) => {
+                    let values = self.values(input, path, elements).filter(|raw| *raw != "null");
+                    part.sums.push(counted(values.count()));
+                    continue;
+                }
+                Measure::Formula => unreachable!("the plan has replaced each formula by its functions"),
                 // Distinct values add to the count of their group too, so the documents need a sum of their own.
                 Measure::Function(Function::Count) if self.counts_distinct => {
                     part.sums.push(counted(part.count as usize));
@@ -297,57 +373,105 @@ impl Contributor {
             };
 
             let Some(path) = function.path().filter(|_| self.shared[place].is_none()) else { continue };
-            let counts_once = self.declared.distinct && input.fields.in_element(path).is_none();
-            let elements = if counts_once { &elements[..1] } else { elements };
+            let values = self.values(input, path, elements);
             if matches!(function, Function::Sum(_) | Function::Avg(_)) {
-                let (sum, values) = self.sum(input, path, elements)?;
+                let (sum, count) = self.sum(input, path, values)?;
                 part.sums.push(sum);
                 if matches!(function, Function::Avg(_)) {
-                    part.sums.push(counted(values));
+                    part.sums.push(counted(count));
                 }
             } else if let Some((order, raw)) =
-                extreme(input, path, elements, matches!(function, Function::Max(_)), self.edition)?
+                extreme(input, path, values, matches!(function, Function::Max(_)), self.edition)?
             {
                 // The elements of a document come and go together, so only its own extreme can become the group's.
                 let members = key::members_of(place);
                 let number = self.number_in_keys.as_bytes();
-                let rest = [&members[..], order.as_bytes(), number, b"/", input.key].concat();
+                let piece = input.piece.map(|piece| format!("#{piece}")).unwrap_or_default();
+                let rest = [&members[..], order.as_bytes(), piece.as_bytes(), number, b"/", input.key].concat();
                 part.add_row(input, rest, Bytes::copy_from_slice(raw.as_bytes()))?;
             }
         }
         Ok(())
     }
 
-    /// The sum of a field, and the number of elements that have it.
-    fn sum<'a>(&self, input: &SourceRow<'a>, path: &'a str, elements: &[Element<'a>]) -> Result<(Decimal, usize)> {
-        let not_a_number = || format!("the field {path} is not a number");
-        let mut sum = Decimal::default();
-        let mut values = 0;
-        for element in elements {
-            let scalar = input.fields.scalar(path, element).map_err(|why| match input.fields.raw(path, element) {
-                Some(raw) if raw.starts_with(['[', '{']) => not_a_number(),
-                _ => why,
-            })?;
-
-            // The first edition refuses a number that later editions round. Its views must keep their rows.
-            let addend = match scalar {
-                Scalar::Nothing => continue,
-                Scalar::Number(text) if self.edition.is_first() => Decimal::parse(text)
-                    .ok_or_else(|| format!("the field {path} is too large to be added up, or has too many decimals"))?,
-                Scalar::Number(text) => {
-                    Decimal::nearest(text).ok_or_else(|| format!("the field {path} is too large to be added up"))?
-                }
-                Scalar::Text(text) if Decimal::nearest(&text).is_some() => {
-                    return Err(format!("{}; convert its text with decimal(…)", not_a_number()));
-                }
-                _ => return Err(not_a_number()),
-            };
-
-            sum = sum.plus(addend);
-            values += 1;
-        }
-        Ok((sum, values))
+    /// The texts of the values that an aggregate reads. With `distinct`, a field of the document counts once.
+    fn values<'a>(
+        &self,
+        input: &SourceRow<'a>,
+        path: &'a str,
+        elements: &[Element<'a>],
+    ) -> impl Iterator<Item = &'a str> {
+        let counts_once = self.declared.distinct && input.fields.in_element(path).is_none();
+        let elements = if counts_once { &elements[..1] } else { elements };
+        elements.iter().flat_map(move |element| input.fields.values(path, element))
     }
+
+    /// The sum of the values of a field, and their number.
+    fn sum<'a>(
+        &self,
+        input: &SourceRow<'a>,
+        path: &str,
+        values: impl Iterator<Item = &'a str>,
+    ) -> Result<(Decimal, usize)> {
+        let mut sum = Decimal::default();
+        let mut count = 0;
+        for raw in values {
+            input.fields.produce(if raw.starts_with(['[', '{']) { 0 } else { raw.len() })?;
+            match self.addend(raw, path) {
+                Ok(None) => {}
+                Ok(Some(addend)) => {
+                    sum = sum.plus(addend);
+                    count += 1;
+                }
+                Err(why) => input.fields.reject_value(why)?,
+            }
+        }
+        Ok((sum, count))
+    }
+
+    /// The number in the text of a field. `None` for null.
+    fn addend(&self, raw: &str, path: &str) -> Result<Option<Decimal>> {
+        let not_a_number = || format!("the field {path} is not a number");
+        // The first edition refuses a number that later editions round. Its views must keep their rows.
+        let addend = match scalar_of(raw) {
+            Some(Scalar::Nothing) => return Ok(None),
+            Some(Scalar::Number(text)) if self.edition.is_first() => Decimal::parse(text)
+                .ok_or_else(|| format!("the field {path} is too large to be added up, or has too many decimals"))?,
+            Some(Scalar::Number(text)) => {
+                Decimal::nearest(text).ok_or_else(|| format!("the field {path} is too large to be added up"))?
+            }
+            Some(Scalar::Text(text)) if Decimal::nearest(&text).is_some() => {
+                return Err(format!("{}; convert its text with decimal(…)", not_a_number()));
+            }
+            _ => return Err(not_a_number()),
+        };
+        Ok(Some(addend))
+    }
+}
+
+/// The elements that pass a `where` of an edition before the sixth.
+fn passing_elements<'a>(filter: Option<&Filter>, input: &SourceRow<'a>) -> Result<Vec<Element<'a>>> {
+    let mut condition = match filter {
+        Some(filter) if filter.uses_item() => filter.run_on(input.key, input.document)?,
+        Some(filter) if !filter.passes_parsed(input.key, input.document, input.fields.document())? => {
+            return Ok(Vec::new());
+        }
+        _ => return input.fields.elements(),
+    };
+
+    let mut passing = Vec::new();
+    for element in input.fields.elements()? {
+        if condition.passes(element.raw)? {
+            passing.push(element);
+        }
+    }
+    Ok(passing)
+}
+
+/// The text of the value in `partition_by` that has this name and path. A row cannot do without it.
+fn tag_text<'a>(input: &SourceRow<'a>, name: &str, path: &'a str, element: &Element<'a>) -> Result<Cow<'a, str>> {
+    let scalar = input.fields.raw(path, element).map(|raw| input.fields.scalar_in(raw, name)).transpose()?;
+    scalar.and_then(key::text_of).ok_or_else(|| format!("the field {name} is missing or empty"))
 }
 
 impl Contribution {
@@ -360,13 +484,15 @@ impl Contribution {
         elements: &[Element<'a>],
         distinct: &mut BTreeSet<String>,
     ) -> Result<()> {
-        for element in elements {
-            let scalar = input.fields.scalar(path, element)?;
-            if scalar == Scalar::Nothing {
+        for raw in elements.iter().flat_map(|element| input.fields.values(path, element)) {
+            // A computed object has one spelling. It holds the values of `count_distinct(a, b)`.
+            let is_object = raw.starts_with('{') && input.fields.is_computed(path);
+            let json = if is_object { raw.into() } else { canonical_json(input.fields.scalar_in(raw, path)?) };
+            if json == "null" {
                 continue;
             }
 
-            let value = key::tag_of_text(&canonical_json(scalar));
+            let value = key::tag_of_text(&json);
             let named = format!("{}/{}/{value}", self.sums.len(), String::from_utf8_lossy(&self.tag));
             if named.len() > DISTINCT_BYTES_MAX {
                 return Err(format!("the field {path} is too long for count_distinct"));
@@ -406,21 +532,21 @@ fn check_key(tag: &[u8], rest: &[u8]) -> Result<()> {
 /// The least or the greatest value of a field: its encoding for keys, and its text. The first of equal values counts.
 fn extreme<'a>(
     input: &SourceRow<'a>,
-    path: &'a str,
-    elements: &[Element<'a>],
+    path: &str,
+    values: impl Iterator<Item = &'a str>,
     greatest: bool,
     edition: Edition,
 ) -> Result<Option<(String, &'a str)>> {
     let mut found: Option<(String, &'a str)> = None;
-    for element in elements {
-        let scalar = input.fields.scalar(path, element)?;
+    for raw in values {
+        let scalar = input.fields.scalar_in(raw, path)?;
         if scalar == Scalar::Nothing {
             continue;
         }
 
         let order = order_of(&sort_value(&scalar, edition), false, path)?;
         if found.as_ref().is_none_or(|(known, _)| if greatest { order > *known } else { order < *known }) {
-            found = Some((order, input.fields.raw(path, element).unwrap_or("null")));
+            found = Some((order, raw));
         }
     }
     Ok(found)

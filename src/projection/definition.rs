@@ -11,9 +11,9 @@ use super::aggregates::Measure;
 pub use super::aggregates::{Aggregate, Function};
 use super::excerpt::{clipped, place, shortened};
 use super::filter::{self, ExpressionUsage, Filter};
-use super::paths::OrderBy;
 pub use super::paths::PATH_BYTES_MAX;
-use super::related::Related;
+use super::paths::{OrderBy, one_or_more};
+use super::related::{RELATED_MAX, Related};
 use super::source::{Source, each_name_once, labels_of};
 
 /// Longest definition, in bytes.
@@ -49,7 +49,7 @@ pub struct Definition {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub time_zones: BTreeMap<String, String>,
     /// The order of the groups within a partition, by values of their rows. Only with `group_by`.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "one_or_more")]
     pub order_by: Vec<OrderBy>,
     /// Whether the view advances from snapshot to snapshot. Parsing sets it for each view that needs it.
     // `ViewDescriptor::has_cuts` relies on this being the last field.
@@ -93,7 +93,7 @@ impl Definition {
     /// Parses and checks a definition, TOML or JSON. `INVALID_REQUEST` says what is wrong with it.
     pub fn parse(text: &str) -> Result<Definition> {
         let definition = Definition::parse_without_expressions(text)?;
-        definition.expressions().try_for_each(|(text, usage)| Filter::check_syntax(text, &usage))?;
+        definition.compile_expressions()?;
         Ok(definition)
     }
 
@@ -122,6 +122,9 @@ impl Definition {
             toml::from_str(text).map_err(|error| refused(error.span().map(|span| span.start), error.message()))?
         };
 
+        if definition.related().joins.len() <= RELATED_MAX {
+            definition.sources.iter_mut().for_each(Source::sort_joins);
+        }
         // Set this before the checks, because a view with cuts has further rules.
         definition.whole_transactions |= definition.has_steps() || definition.has_fetches();
         definition.check()?;
@@ -131,6 +134,9 @@ impl Definition {
     /// Refuses functions in expressions that do not exist in this edition: no document that needs them could belong to the
     /// view. Existing views with such functions are still maintained.
     pub fn check_functions(&self, edition: Edition) -> Result<()> {
+        if edition.has_sql_nulls() {
+            return self.check_expressions(edition);
+        }
         self.expressions().try_for_each(|(text, usage)| {
             Filter::check_syntax(text, &usage)?;
             filter::check_functions(text, &usage, edition).map_err(|error| usage.locate(error))
@@ -140,6 +146,9 @@ impl Definition {
     /// Refuses invalid or oversized patterns in expressions, and other literals that fail for every document. Existing
     /// views with such literals are still maintained.
     pub fn check_literals(&self, edition: Edition) -> Result<()> {
+        if edition.has_sql_nulls() {
+            return self.check_expressions(edition);
+        }
         self.expressions()
             .try_for_each(|(text, usage)| filter::check_literals(text, edition).map_err(|error| usage.locate(error)))
     }
@@ -155,6 +164,9 @@ impl Definition {
     /// Checks that all nodes of a cluster at this feature level can maintain the view.
     pub fn check_level(&self, level: Level) -> Result<()> {
         let any = |has: fn(&Source) -> bool| self.sources.iter().any(has);
+        if let Some(feature) = self.combined_steps() {
+            return level.require(Level::VIEW_NULLS, feature);
+        }
         if self.whole_transactions || self.labels().is_empty() {
             let feature = "views with join, fetch, group_by, count_distinct, whole_transactions or partition_by = []";
             return level.require(Level::VIEW_CUTS, feature);
@@ -212,7 +224,9 @@ impl Definition {
 
     /// Whether the visible rows are derived from hidden ones.
     pub fn has_steps(&self) -> bool {
-        self.has_joins() || self.counts_distinct() || !self.group_labels().is_empty()
+        let needs_step = |measure: &Measure| matches!(measure, Measure::CountDistinct(_) | Measure::Formula);
+        let has_aggregate_step = self.measures().unwrap_or_default().iter().any(|(_, measure)| needs_step(measure));
+        self.has_joins() || has_aggregate_step || !self.group_labels().is_empty()
     }
 
     pub(crate) fn counts_distinct(&self) -> bool {
@@ -229,11 +243,11 @@ impl Definition {
         self.sources.first().map(|first| labels_of(&first.partition_by, &first.partition_values)).unwrap_or_default()
     }
 
-    /// The aggregate functions except `count_distinct`, each with the name of its value in a group's row.
+    /// The aggregates that are a [`Function`], each with the name of its value in a group's row.
     pub fn functions(&self) -> Result<Vec<Aggregate>> {
         let functions = self.measures()?.into_iter().filter_map(|(name, measure)| match measure {
             Measure::Function(function) => Some(Aggregate { name, function }),
-            Measure::CountDistinct(_) => None,
+            Measure::CountDistinct(_) | Measure::CountValues(_) | Measure::Formula => None,
         });
         Ok(functions.collect())
     }

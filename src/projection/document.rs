@@ -12,7 +12,7 @@ use trivet_base::compact_json::CompactJson;
 const FIELDS_USUAL: usize = 16;
 
 /// A JSON document whose field values are not parsed yet.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Document<'a> {
     /// The fields in the order of the text. A view reads few of them, so searching costs less than hashing all names.
     fields: Vec<(Text<'a>, &'a str)>,
@@ -20,7 +20,7 @@ pub struct Document<'a> {
 }
 
 /// A JSON string, such as the name of a field. It is copied only if it contains an escape sequence.
-#[derive(Deserialize)]
+#[derive(Clone, Deserialize)]
 #[serde(transparent)]
 pub struct Text<'a>(#[serde(borrow)] pub Cow<'a, str>);
 
@@ -97,6 +97,11 @@ impl<'a> Document<'a> {
         self.fields.iter().map(|(name, value)| (&*name.0, *value))
     }
 
+    /// Like [`Self::entries`], with names that outlive the document.
+    pub fn shared_entries(&self) -> impl Iterator<Item = (Cow<'a, str>, &'a str)> {
+        self.fields.iter().map(|(name, value)| (name.0.clone(), *value))
+    }
+
     /// The text of the value at a path, as written; `None` if there is no such field.
     pub fn raw(&self, path: &str) -> Option<&'a str> {
         let mut steps = path.split('.');
@@ -168,6 +173,37 @@ pub fn without_mark(stored: &[u8]) -> (Option<String>, &[u8]) {
     match stored.strip_prefix(b"!").and_then(|_| stored.iter().rposition(|&byte| byte == 0)) {
         Some(end) => (Some(String::from_utf8_lossy(&stored[1..end]).into_owned()), &stored[end + 1..]),
         None => (None, stored),
+    }
+}
+
+/// Marks a document of a join as the one with only this match. `name` tells the match from the document's others.
+pub fn marked_piece(name: &str, document: &[u8]) -> Vec<u8> {
+    [b"#", name.as_bytes(), b"\0", document].concat()
+}
+
+/// Splits a document of a join into the name of its only match, if it has such a mark, and the rest.
+pub fn without_piece(stored: &[u8]) -> (Option<&str>, &[u8]) {
+    match stored.strip_prefix(b"#").and_then(|_| stored.iter().position(|&byte| byte == 0)) {
+        Some(end) => (std::str::from_utf8(&stored[1..end]).ok(), &stored[end + 1..]),
+        None => (None, stored),
+    }
+}
+
+/// The texts of the elements of a list; `None` for another value.
+pub fn elements_of(raw: &str) -> Option<Vec<&str>> {
+    let elements: Vec<&RawValue> = raw.starts_with('[').then(|| serde_json::from_str(raw).ok())??;
+    Some(elements.into_iter().map(RawValue::get).collect())
+}
+
+/// Adds the texts of the values at a path that may lead through lists. A list at its end gives its elements.
+pub fn collect_values<'a>(raw: &'a str, path: &str, values: &mut Vec<&'a str>) {
+    let (name, rest) = path.split_once('.').unwrap_or((path, ""));
+    for element in elements_of(raw).unwrap_or_else(|| vec![raw]) {
+        if path.is_empty() {
+            values.push(element);
+        } else if let Some(field) = serde_json::from_str::<Document<'a>>(element).ok().and_then(|it| it.field(name)) {
+            collect_values(field, rest, values);
+        }
     }
 }
 

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use bytes::Bytes;
-use serde_json::value::RawValue;
-use trivet_base::types::{Error, Reason, Result, Template};
+use trivet_base::types::{Edition, Error, Reason, Result, Template};
 
 use super::definition::{Definition, Kind};
-use super::document::{Document, object_of, scalar_of};
-use super::elements::path_inside;
+use super::document::{Document, elements_of, object_of, scalar_of};
+use super::elements::{path_inside, read_counter};
 use super::order::{key_text, without_zero_fraction};
 use super::related::{Fetch, Join, check_path_in_joins};
+use super::source::{Source, last_step};
 
 /// A page takes no further row once it has this many fetched keys.
 const PAGE_KEYS_MAX: usize = 1_000;
@@ -25,10 +25,15 @@ pub struct Fetcher {
     /// The shape of the rows: one for each source of a re-keyed view, and otherwise one.
     shapes: Vec<FetchShape>,
     tables: Vec<String>,
+    /// Whether keys can lead through lists, and whether counters can be fetched.
+    combines_steps: bool,
 }
 
 struct CompiledFetch {
+    /// The name of the field that it adds.
     name: String,
+    /// If the fetch has a name like `items.product`: the field whose elements get the fetched one.
+    inside: Option<String>,
     table: usize,
     key: Template,
     include: Vec<String>,
@@ -46,9 +51,10 @@ struct FetchShape {
 
 impl Fetcher {
     /// Compiles the fetches of a definition. Refuses a key with a field that the rows lack.
-    pub fn compile(definition: &Definition) -> Result<Fetcher> {
+    pub fn compile(definition: &Definition, edition: Edition) -> Result<Fetcher> {
         let tables = definition.source_tables().into_iter().map(str::to_owned).collect();
-        let mut fetcher = Fetcher { fetches: Vec::new(), shapes: Vec::new(), tables };
+        let mut fetcher =
+            Fetcher { fetches: Vec::new(), shapes: Vec::new(), tables, combines_steps: edition.combines_steps() };
 
         let mut shapes = Vec::new();
         for source in &definition.sources {
@@ -61,7 +67,7 @@ impl Fetcher {
             };
 
             let has_whole_list = definition.kind != Kind::Aggregate && (source.distinct || source.include.is_none());
-            for (name, fetch) in &source.fetches {
+            for (name, fetch) in source.fetches.iter().filter(|_| !fetcher.combines_steps) {
                 let list = source.for_each.as_deref().filter(|_| has_whole_list);
                 for field in fetch.template()?.fields() {
                     if list.is_some_and(|list| path_inside(list, field).is_some()) {
@@ -75,7 +81,19 @@ impl Fetcher {
 
             let is_stored = |path: &str| shown != [""] || !source.fields.contains_key(path);
             let is_shown = |path: &str| is_stored(path) && (shown == [""] || includes(&shown, path));
-            shapes.push(fetcher.shape(&source.joins, &source.fetches, &is_shown)?);
+            let mut fetches = source.fetches.clone();
+            if definition.kind == Kind::Aggregate && fetcher.combines_steps {
+                fetches.iter_mut().for_each(|(_, fetch)| use_row_names(fetch, source, &shown));
+            }
+            let mut shape = fetcher.shape(&source.joins, &fetches, &is_shown)?;
+
+            // With `distinct` and `include`, a row shows the match of an element inside that element.
+            if let Some(list) = source.for_each.as_ref().filter(|_| source.distinct && source.include.is_some()) {
+                let beside = source.joins_beside_elements();
+                let fields = shape.fields.extract_if(.., |(name, _)| beside.contains(name)).collect();
+                shape.add_field(list, FetchShape { fetches: Vec::new(), fields });
+            }
+            shapes.push(shape);
         }
 
         let parts = definition.sources.iter().filter_map(|source| source.part.clone());
@@ -119,7 +137,9 @@ impl Fetcher {
             let number = self.fetches.len();
             let table = self.tables.iter().position(|known| *known == fetch.table).expect("the list has all tables");
             let include = fetch.include.clone();
-            self.fetches.push(CompiledFetch { name: name.clone(), table, key, include, inner: FetchShape::default() });
+            let inside = name.rsplit_once('.').map(|(list, _)| list.to_owned());
+            let name = last_step(name).to_owned();
+            self.fetches.push(CompiledFetch { name, inside, table, key, include, inner: FetchShape::default() });
             self.fetches[number].inner = self.shape(&[], &fetch.fetches, &|path| includes(&fetch.include, path))?;
             shape.fetches.push(number);
         }
@@ -128,9 +148,7 @@ impl Fetcher {
             let is_included = |path: &str| join.include.as_ref().is_none_or(|include| includes(include, path));
             let is_shown = |path: &str| is_included(path) && is_shown(&format!("{name}.{path}"));
             let inner = self.shape(&join.joins, &join.fetches, &is_shown)?;
-            if !inner.is_empty() {
-                shape.fields.push((name.clone(), inner));
-            }
+            shape.add_field(name, inner);
         }
         Ok(shape)
     }
@@ -165,6 +183,26 @@ impl FetchShape {
     fn is_empty(&self) -> bool {
         self.fetches.is_empty() && self.fields.is_empty()
     }
+
+    /// Notes that the objects at a path get fetched fields, unless they get none.
+    fn add_field(&mut self, path: &str, inner: FetchShape) {
+        match path.split_once('.') {
+            _ if inner.is_empty() => {}
+            None => self.fields.push((path.to_owned(), inner)),
+            Some((name, rest)) => {
+                let mut outer = FetchShape::default();
+                outer.add_field(rest, inner);
+                self.fields.push((name.to_owned(), outer));
+            }
+        }
+    }
+}
+
+/// Lets the key of an aggregate's fetch name a value as `group_by` does: a row holds `order.user_id` as `user_id`.
+fn use_row_names(fetch: &mut Fetch, source: &Source, row_names: &[&str]) {
+    for path in source.paths().iter().filter(|path| row_names.contains(&last_step(path))) {
+        fetch.key = fetch.key.replace(&format!("{{{path}}}"), &format!("{{{}}}", last_step(path)));
+    }
 }
 
 fn includes(include: &[impl AsRef<str>], path: &str) -> bool {
@@ -183,9 +221,18 @@ struct FetchGap {
     /// The value that it replaces. If the range is empty, the field is new, and needs its name.
     place: Range<usize>,
     fetch: usize,
-    /// The positions in [`FetchPage::fetched`] of its key as written, and of the key with `42` for `42.0` if that differs.
-    /// The first row that exists counts.
-    fetched: [Option<usize>; 2],
+    rows: GapRows,
+}
+
+/// The positions in [`FetchPage::fetched`] of a key as written, and of the key with `42` for `42.0` if that differs. The
+/// first row that exists counts.
+type FetchedRow = [Option<usize>; 2];
+
+/// What fills a gap.
+enum GapRows {
+    One(FetchedRow),
+    /// A row for each value in a list of ids.
+    List(Vec<FetchedRow>),
 }
 
 /// Rows that are getting their fetched fields.
@@ -208,10 +255,11 @@ impl FetchPage<'_> {
         Some((fetch.table, self.keys[self.begun - 1].keys().cloned().collect()))
     }
 
-    /// Adds the value of one of the last [keys](Self::next_keys). A value that is no JSON object counts as missing.
+    /// Adds the value of one of the last [keys](Self::next_keys). A value that is no document counts as missing.
     pub fn add(&mut self, key: &[u8], value: Option<&Bytes>) {
         let fetch = &self.fetcher.fetches[self.begun - 1];
-        let Some(document) = value.and_then(|value| Document::parse(value).ok()) else { return };
+        let value = value.map(|value| read_counter(value, self.fetcher.combines_steps));
+        let Some(document) = value.as_deref().and_then(|value| Document::parse(value).ok()) else { return };
         let included = object_of(fetch.include.iter().filter_map(|path| Some((path.as_str(), document.raw(path)?))));
 
         self.bytes += included.len();
@@ -257,12 +305,26 @@ impl FetchPage<'_> {
                     out.extend_from_slice(piece.as_bytes());
                 }
             }
-            match gap.fetched.into_iter().flatten().find_map(|place| self.fetched[place].as_ref()) {
-                Some(fetched) => self.fill(fetched, out),
-                None => out.extend_from_slice(b"null"),
+            match &gap.rows {
+                GapRows::One(row) => self.fill_row(*row, out),
+                GapRows::List(rows) => {
+                    out.push(b'[');
+                    for (index, row) in rows.iter().enumerate() {
+                        out.extend((index > 0).then_some(b','));
+                        self.fill_row(*row, out);
+                    }
+                    out.push(b']');
+                }
             }
         }
         out.extend_from_slice(&unfilled.text[copied..]);
+    }
+
+    fn fill_row(&self, row: FetchedRow, out: &mut Vec<u8>) {
+        match row.into_iter().flatten().find_map(|place| self.fetched[place].as_ref()) {
+            Some(fetched) if out.len() <= PAGE_BYTES_MAX => self.fill(fetched, out),
+            _ => out.extend_from_slice(b"null"),
+        }
     }
 
     fn with_gaps(&mut self, text: Bytes, shape: &FetchShape) -> UnfilledJson {
@@ -272,6 +334,8 @@ impl FetchPage<'_> {
         {
             self.find_gaps(whole, whole.trim_ascii(), shape, &mut gaps);
             gaps.sort_by_key(|gap| gap.place.start);
+            // A fetched field can replace a value that has gaps of its own.
+            gaps.dedup_by(|inner, outer| inner.place.start < outer.place.end);
         }
         UnfilledJson { text, gaps }
     }
@@ -279,43 +343,91 @@ impl FetchPage<'_> {
     /// Finds the gaps in `object`, which is a slice of `whole`, and notes their keys.
     fn find_gaps(&mut self, whole: &str, object: &str, shape: &FetchShape, gaps: &mut Vec<FetchGap>) {
         let Ok(document) = serde_json::from_str::<Document<'_>>(object) else { return };
-        let place_of = |part: &str| {
-            let start = part.as_ptr().addr() - whole.as_ptr().addr();
-            start..start + part.len()
-        };
-        let closing_brace = place_of(object).end - 1;
-
         for &number in &shape.fetches {
-            let fetch = &self.fetcher.fetches[number];
-            let text_at =
-                |path: &str| document.raw(path).and_then(scalar_of).and_then(key_text).ok_or_else(String::new);
-
-            // A row may write the id `42` as `42.0`, so both keys are fetched.
-            let written = fetch.key.key(text_at).ok();
-            let whole_numbers = written
-                .as_ref()
-                .filter(|key| key.contains(&b'.'))
-                .and_then(|_| fetch.key.key(|path| text_at(path).map(without_zero_fraction)).ok());
-            let fetched = [written, whole_numbers].map(|key| {
-                Some(*self.keys[number].entry(key?).or_insert_with(|| {
-                    self.fetched.push(None);
-                    self.fetched.len() - 1
-                }))
-            });
-
-            let place = document.raw(&fetch.name).map_or(closing_brace..closing_brace, place_of);
-            gaps.push(FetchGap { place, fetch: number, fetched });
+            self.add_gaps(whole, (object, &document), number, gaps);
         }
 
         for (name, inner) in &shape.fields {
             let Some(value) = document.field(name) else { continue };
-            if value.starts_with('[') {
-                let elements: Vec<&RawValue> = serde_json::from_str(value).unwrap_or_default();
-                elements.into_iter().for_each(|element| self.find_gaps(whole, element.get(), inner, gaps));
-            } else if value.starts_with('{') {
-                self.find_gaps(whole, value, inner, gaps);
+            match elements_of(value) {
+                Some(elements) => elements.into_iter().for_each(|element| self.find_gaps(whole, element, inner, gaps)),
+                None => self.find_gaps(whole, value, inner, gaps),
             }
         }
+    }
+
+    /// Adds the gap of one fetch in an object. If its key leads into a list, each element gets a gap instead.
+    fn add_gaps(
+        &mut self,
+        whole: &str,
+        (object, document): (&str, &Document<'_>),
+        number: usize,
+        gaps: &mut Vec<FetchGap>,
+    ) {
+        let fetch = &self.fetcher.fetches[number];
+        let gap_in = |object: &str, document: &Document<'_>, rows: GapRows| {
+            let place_of = |part: &str| {
+                let start = part.as_ptr().addr() - whole.as_ptr().addr();
+                start..start + part.len()
+            };
+            let closing_brace = place_of(object).end - 1;
+            let place = document.raw(&fetch.name).map_or(closing_brace..closing_brace, place_of);
+            FetchGap { place, fetch: number, rows }
+        };
+
+        let list =
+            fetch.inside.as_deref().or_else(|| fetch.list_in_key(document).filter(|_| self.fetcher.combines_steps));
+        let Some(list) = list else {
+            let row = self.note_key(number, |path| document.raw(path));
+            return gaps.push(gap_in(object, document, GapRows::One(row)));
+        };
+
+        // With `for_each`, a row can have one element in the place of the list.
+        let Some(value) = document.raw(list) else { return };
+        let is_list_of_ids = fetch.key.fields().any(|path| path == list);
+        let mut rows = Vec::new();
+        for element in elements_of(value).unwrap_or_else(|| vec![value]) {
+            let fields = serde_json::from_str::<Document<'_>>(element).ok();
+            let row = self.note_key(number, |path| match path_inside(list, path) {
+                None => document.raw(path),
+                Some("") => Some(element),
+                Some(rest) => fields.as_ref()?.raw(rest),
+            });
+            match &fields {
+                Some(fields) if !is_list_of_ids => gaps.push(gap_in(element, fields, GapRows::One(row))),
+                _ => rows.push(row),
+            }
+        }
+        gaps.extend(is_list_of_ids.then(|| gap_in(object, document, GapRows::List(rows))));
+    }
+
+    /// Builds the key of a fetch from the JSON texts at its paths, and notes that the page needs its row.
+    fn note_key<'t>(&mut self, number: usize, raw_at: impl Fn(&str) -> Option<&'t str>) -> FetchedRow {
+        let template = &self.fetcher.fetches[number].key;
+        let text_at = |path: &str| raw_at(path).and_then(scalar_of).and_then(key_text).ok_or_else(String::new);
+
+        // A row may write the id `42` as `42.0`, so both keys are fetched.
+        let written = template.key(text_at).ok();
+        let whole_numbers = written
+            .as_ref()
+            .filter(|key| key.contains(&b'.'))
+            .and_then(|_| template.key(|path| text_at(path).map(without_zero_fraction)).ok());
+        [written, whole_numbers].map(|key| {
+            Some(*self.keys[number].entry(key?).or_insert_with(|| {
+                self.fetched.push(None);
+                self.fetched.len() - 1
+            }))
+        })
+    }
+}
+
+impl CompiledFetch {
+    /// The first list of a document into which a path of the key leads.
+    fn list_in_key(&self, document: &Document<'_>) -> Option<&str> {
+        let is_list = |path: &&str| document.raw(path).is_some_and(|raw| raw.starts_with('['));
+        self.key
+            .fields()
+            .find_map(|path| path.match_indices('.').map(|(dot, _)| &path[..dot]).chain([path]).find(is_list))
     }
 }
 

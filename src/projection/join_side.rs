@@ -6,19 +6,24 @@
 //! {STEP!HASH}dKEY           a document without a join value; the hash of its key spreads such rows
 //! ```
 //!
+//! A join for the elements of a list has two steps. In the first, each element is an empty document whose key ends
+//! with its index. The second joins the results back to the document by its key.
+//!
 //! A bad document is stored as `!REASON\0DOCUMENT`. It keeps its join values, so a bad line makes its order bad.
 
-use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use trivet_base::types::Edition;
+use trivet_base::types::{Edition, percent_encoded};
 
-use super::contribution::{Contribution, order_of};
-use super::document::{Document, Scalar, marked_bad, object_of, push_text, scalar_of, without_mark};
+use super::contribution::{Contribution, Findings, order_of};
+use super::document::{Document, marked_bad, object_of, push_text, without_mark};
+use super::elements::{DocumentFields, WHOLE_DOCUMENT, read_counter};
 use super::filter::Filter;
+use super::join_values::{JoinValueReader, PairTexts};
 use super::key::{self, VIEW_KEY_BYTES_MAX};
-use super::order::{key_text, matching_text, sort_value, without_zero_fraction};
-use super::related::{Join, KEY_FIELD};
+use super::order::sort_value;
+use super::related::Join;
+use super::source_expressions::{DocumentRun, SourceExpressions};
 
 /// The byte after the tag of a match. Matches sort before the documents that get them.
 pub const MATCH: u8 = b'a';
@@ -29,106 +34,229 @@ const JOIN_VALUE_BYTES_MAX: usize = 1_024;
 const KEY_BYTES_MAX: usize = 2_048;
 /// The bytes that remain for the encoded `order_by` values of a match.
 const ORDER_BYTES_MAX: usize = VIEW_KEY_BYTES_MAX - JOIN_VALUE_BYTES_MAX - KEY_BYTES_MAX - 16;
+/// The digits of an element's index.
+const INDEX_DIGITS: usize = 3;
 
 /// An error says why a document is bad. Rows store it, so it must not name a table, which can be renamed.
 type Result<T> = std::result::Result<T, String>;
 
+/// What the documents of one input are to a join.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum SideRole {
+    /// They get the matches.
+    Documents,
+    /// They are the matches.
+    Matches,
+    /// The elements of their lists get the matches.
+    Elements,
+    /// They get the results of their elements back.
+    ListOwners,
+    /// They are these results.
+    ElementResults,
+    /// Each holds the sums over all matches of one join value, and has that value as its key.
+    Totals,
+}
+
+/// The `where` of a join.
+pub(crate) enum JoinCondition {
+    UpToFifth(Box<Filter>),
+    FromSixth(Box<SourceExpressions>),
+}
+
 /// Turns the documents of one input of a join into the rows at the top of this file.
 pub(crate) struct JoinSide {
-    pub name: String,
     pub join: Join,
-    /// Whether this side has the matches.
-    pub is_theirs: bool,
+    pub role: SideRole,
+    pub values: JoinValueReader,
     /// Whether its documents come from another join, so that they may be marked as bad.
     pub is_joined: bool,
+    /// Whether a row that is a counter counts as the document `{"value": NUMBER}`.
+    pub reads_counters: bool,
     pub tag_prefix: String,
     /// The outermost fields that later steps read; `None` means all.
     pub kept: Option<BTreeSet<String>>,
-    pub filter: Option<Filter>,
+    pub condition: Option<JoinCondition>,
     pub edition: Edition,
 }
 
+/// A document of an input.
+struct SideDocument<'a> {
+    key: &'a [u8],
+    value: &'a [u8],
+    /// Empty if the value is no JSON object.
+    document: Document<'a>,
+    bad: Option<String>,
+}
+
+/// A document of the joined table that can match.
+pub(crate) struct FoundMatch {
+    /// The tag of its join value.
+    pub tag: String,
+    /// Its encoded `order_by` values and its fields, or why it is bad.
+    pub row: Result<(String, Vec<u8>)>,
+}
+
 impl JoinSide {
-    /// The row of a document. `None` for a document of the joined table that can match nothing.
-    pub fn contribution(&self, key: &[u8], value: &[u8]) -> Option<Contribution> {
-        let (marked, value) = if self.is_joined { without_mark(value) } else { (None, value) };
-        let parsed = Document::parse(value);
-        let bad = marked.or_else(|| parsed.as_ref().err().cloned());
-        let document = parsed.unwrap_or_default();
-
-        let join_value = self.join_value(key, &document);
-        let is_long = key.len() > KEY_BYTES_MAX;
-        let bad = bad.or_else(|| is_long.then(|| format!("its key has more than {KEY_BYTES_MAX} bytes")));
-        let hash = || format!("{:016x}", stable_hash(key));
-        let stored_key = if is_long { [&key[..KEY_BYTES_MAX / 2], hash().as_bytes()].concat() } else { key.to_vec() };
-
-        let tag = match &join_value {
-            Ok(Some(values)) => format!("{}={values}", self.tag_prefix),
-            _ if self.is_theirs => return None,
-            _ => format!("{}!{}", self.tag_prefix, hash()),
-        };
-
-        let (rest, row) = if self.is_theirs {
-            let found = bad.map_or_else(|| self.as_match(key, value, &document), Err);
-            let (order, row) = match found {
-                Ok(Some(found)) => found,
-                Ok(None) => return None,
-                Err(why) => (String::new(), marked_bad(&why, b"{}")),
-            };
-            ([&[MATCH], order.as_bytes(), b"/", &stored_key].concat(), row)
-        } else {
-            let kept = self.kept_fields(&document);
-            let row = bad.or(join_value.err()).map(|why| marked_bad(&why, &kept)).unwrap_or(kept);
-            ([&[DOCUMENT][..], &stored_key].concat(), row)
-        };
-        Some(Contribution { tag: tag.into(), rows: vec![(rest.into(), row.into())], count: 1, sums: Vec::new() })
+    /// The rows of a document. A document of the joined table that can match nothing has none.
+    pub fn contributions(&self, key: &[u8], value: &[u8], findings: &mut Findings) -> Vec<Contribution> {
+        match self.role {
+            SideRole::Documents => self.with_document(key, value, |it| vec![self.of_document(it, findings)]),
+            SideRole::Matches => Vec::from_iter(self.of_match(key, value, findings)),
+            SideRole::Elements => self.with_document(key, value, |it| self.of_elements(&it, findings)),
+            SideRole::ListOwners => self.with_document(key, value, |it| vec![self.of_list_owner(it)]),
+            SideRole::ElementResults => Vec::from_iter(self.of_element_result(key, value)),
+            SideRole::Totals => {
+                let tag = format!("{}{}", self.tag_prefix, String::from_utf8_lossy(key));
+                vec![row(tag, vec![MATCH], value.to_vec())]
+            }
+        }
     }
 
-    /// The encoded values of the fields in `on`. `None` if one of them is null or missing.
-    fn join_value(&self, key: &[u8], document: &Document<'_>) -> Result<Option<String>> {
-        let mut values = Vec::with_capacity(self.join.on.len());
-        for pair in &self.join.on {
-            let path = if self.is_theirs { &pair.0 } else { &pair.1 };
-            let Some(text) = value_in_pair(pair, path, key, document)? else { return Ok(None) };
-            values.push(key::tag_of_text(&text));
-        }
+    /// The values of a document in `on`, or those of each element of its list.
+    pub fn values_of(&self, key: &[u8], value: &[u8]) -> Vec<PairTexts> {
+        self.with_document(key, value, |it| self.values.read(key, &it.document, &mut None).unwrap_or_default())
+    }
 
-        let encoded = values.join("/");
+    fn with_document<T>(&self, key: &[u8], value: &[u8], work: impl FnOnce(SideDocument<'_>) -> T) -> T {
+        let (marked, value) = if self.is_joined { without_mark(value) } else { (None, value) };
+        let value = read_counter(value, self.reads_counters);
+        let parsed = Document::parse(&value);
+
+        let bad = marked.or_else(|| parsed.as_ref().err().cloned());
+        let bad = bad.or_else(|| (key.len() > KEY_BYTES_MAX).then(|| too_long_key(KEY_BYTES_MAX)));
+        work(SideDocument { key, value: &value, document: parsed.unwrap_or_default(), bad })
+    }
+
+    /// The tag of the rows with these values in `on`. `None` if they match nothing.
+    fn tag_of(&self, texts: PairTexts) -> Result<Option<String>> {
+        let Some(texts) = texts else { return Ok(None) };
+        let encoded = texts.iter().map(|text| key::tag_of_text(text)).collect::<Vec<_>>().join("/");
         if encoded.len() > JOIN_VALUE_BYTES_MAX {
-            return Err(format!("its value for join.{} has more than {JOIN_VALUE_BYTES_MAX} bytes", self.name));
+            return Err(format!("its value for join.{} has more than {JOIN_VALUE_BYTES_MAX} bytes", self.values.name));
         }
-        Ok(Some(encoded))
+        Ok(Some(format!("{}={encoded}", self.tag_prefix)))
+    }
+
+    fn tag_of_document(&self, input: &SideDocument<'_>, findings: &mut Findings) -> Result<Option<String>> {
+        self.tag_of(self.values.read(input.key, &input.document, &mut findings.flaw)?.pop().flatten())
+    }
+
+    /// The row of a document that gets the matches with this tag. An error instead of the tag makes it bad.
+    fn document_row(
+        &self,
+        key: &[u8],
+        tag: Result<Option<String>>,
+        bad: Option<String>,
+        kept: Vec<u8>,
+    ) -> Contribution {
+        let bad = bad.or_else(|| tag.as_ref().err().cloned());
+        let tag = tag.ok().flatten().unwrap_or_else(|| format!("{}!{:016x}", self.tag_prefix, stable_hash(key)));
+        let value = bad.map(|why| marked_bad(&why, &kept)).unwrap_or(kept);
+        row(tag, [&[DOCUMENT][..], &stored_key(key)].concat(), value)
+    }
+
+    fn of_document(&self, input: SideDocument<'_>, findings: &mut Findings) -> Contribution {
+        let tag = self.tag_of_document(&input, findings);
+        self.document_row(input.key, tag, input.bad, self.kept_fields(&input.document))
+    }
+
+    fn of_match(&self, key: &[u8], value: &[u8], findings: &mut Findings) -> Option<Contribution> {
+        let found = self.find_match(key, value, findings)?;
+        let (order, value) = found.row.unwrap_or_else(|why| (String::new(), marked_bad(&why, b"{}")));
+        Some(row(found.tag, [&[MATCH], order.as_bytes(), b"/", &stored_key(key)].concat(), value))
+    }
+
+    /// Reads a document of the joined table. `None` if it has no join value, or if `where` excludes it.
+    pub fn find_match(&self, key: &[u8], value: &[u8], findings: &mut Findings) -> Option<FoundMatch> {
+        self.with_document(key, value, |input| {
+            let tag = self.tag_of_document(&input, findings).ok()??;
+            let row = match &input.bad {
+                Some(why) => Err(why.clone()),
+                None => self.as_match(&input, findings).transpose()?,
+            };
+            Some(FoundMatch { tag, row })
+        })
     }
 
     /// The encoded `order_by` values and the fields of a match. `None` if `where` excludes it.
-    fn as_match(&self, key: &[u8], value: &[u8], document: &Document<'_>) -> Result<Option<(String, Vec<u8>)>> {
-        if let Some(filter) = &self.filter
-            && !filter.passes(key, value)?
-        {
-            return Ok(None);
-        }
+    fn as_match(&self, input: &SideDocument<'_>, findings: &mut Findings) -> Result<Option<(String, Vec<u8>)>> {
+        let mut fields = DocumentFields::of(input.document.clone(), None);
+        fields.is_lenient = self.edition.has_sql_nulls();
+
+        let passes = match &self.condition {
+            None => true,
+            Some(JoinCondition::UpToFifth(filter)) => filter.passes(input.key, input.value)?,
+            Some(JoinCondition::FromSixth(condition)) => {
+                let warnings = findings.warnings.as_mut();
+                let run = DocumentRun { key: input.key, fields: &fields, zones: &self.values.zones, warnings };
+                let passes = condition.evaluate(run).map(|document| !document.elements.is_empty());
+                passes.map_err(|why| fields.note_flaw(why)).unwrap_or_default()
+            }
+        };
 
         let mut order = String::new();
-        for field in &self.join.order_by {
-            let value = sort_value(&scalar_at(document, &field.path)?, self.edition);
+        for field in self.join.order_by.iter().filter(|_| passes) {
+            let value = sort_value(&fields.scalar(&field.path, &WHOLE_DOCUMENT)?, self.edition);
             order.push_str(&order_of(&value, field.descending, &field.path)?);
         }
+        findings.flaw = findings.flaw.take().or(fields.flaw());
         if order.len() > ORDER_BYTES_MAX {
             return Err(format!("its values in order_by have more than {} bytes", ORDER_BYTES_MAX / 2));
         }
 
-        let row = match &self.join.include {
-            Some(paths) => object_of(paths.iter().filter_map(|path| Some((&**path, document.raw(path)?)))).into(),
-            None => self.kept_fields(document),
+        let document = &input.document;
+        Ok(passes.then(|| match &self.join.include {
+            Some(paths) => {
+                (order, object_of(paths.iter().filter_map(|path| Some((&**path, document.raw(path)?)))).into())
+            }
+            None => (order, self.kept_fields(document)),
+        }))
+    }
+
+    /// An empty document for each element that can have a match. The owner of the list reports a bad one.
+    fn of_elements(&self, input: &SideDocument<'_>, findings: &mut Findings) -> Vec<Contribution> {
+        let values = self.values.read(input.key, &input.document, &mut findings.flaw).unwrap_or_default();
+        let of_element = |(index, texts): (usize, PairTexts)| {
+            let key = [input.key, format!("{index:0INDEX_DIGITS$}").as_bytes()].concat();
+            texts.is_some().then(|| self.document_row(&key, self.tag_of(texts), None, b"{}".to_vec()))
         };
-        Ok(Some((order, row)))
+        let is_usable = input.bad.is_none() && self.tag_of_owner(input.key).is_ok();
+        values.into_iter().enumerate().filter(|_| is_usable).filter_map(of_element).collect()
+    }
+
+    fn tag_of_owner(&self, key: &[u8]) -> Result<Option<String>> {
+        let encoded = percent_encoded(key);
+        if encoded.len() > JOIN_VALUE_BYTES_MAX {
+            return Err(too_long_key(JOIN_VALUE_BYTES_MAX));
+        }
+        Ok(Some(format!("{}={encoded}", self.tag_prefix)))
+    }
+
+    fn of_list_owner(&self, input: SideDocument<'_>) -> Contribution {
+        let bad = input.bad.or_else(|| self.values.read(input.key, &input.document, &mut None).err());
+        self.document_row(input.key, self.tag_of_owner(input.key), bad, self.kept_fields(&input.document))
+    }
+
+    /// Stores the result of an element as `[INDEX,RESULT]`, unless the element has no match.
+    fn of_element_result(&self, key: &[u8], value: &[u8]) -> Option<Contribution> {
+        let (owner, digits) = key.split_at_checked(key.len().checked_sub(INDEX_DIGITS)?)?;
+        let index: usize = std::str::from_utf8(digits).ok()?.parse().ok()?;
+
+        let stored = match without_mark(value) {
+            (Some(why), _) => marked_bad(&why, b"{}"),
+            (None, joined) => {
+                let result = Document::parse(joined).ok()?.field(&self.values.name);
+                format!("[{index},{}]", result.filter(|result| !["null", "[]"].contains(result))?).into()
+            }
+        };
+        Some(row(self.tag_of_owner(owner).ok()??, [&[MATCH], digits].concat(), stored))
     }
 
     /// The document without white space, without unused fields, and without the field that the join replaces.
     fn kept_fields(&self, document: &Document<'_>) -> Vec<u8> {
         let mut object = String::from("{");
         for (name, value) in document.entries() {
-            let is_replaced = !self.is_theirs && name == self.name;
+            let is_replaced = self.role != SideRole::Matches && name == self.values.name;
             if is_replaced || self.kept.as_ref().is_some_and(|kept| !kept.contains(name)) {
                 continue;
             }
@@ -143,24 +271,20 @@ impl JoinSide {
     }
 }
 
-/// The text by which the field at `path` matches the other field of a pair in `on`. `None` if it matches nothing.
-pub fn value_in_pair<'a>(
-    pair: &(String, String),
-    path: &str,
-    key: &'a [u8],
-    document: &Document<'a>,
-) -> Result<Option<Cow<'a, str>>> {
-    let scalar = match path {
-        KEY_FIELD => std::str::from_utf8(key).map_or(Scalar::Nothing, |key| Scalar::Text(key.into())),
-        _ => scalar_at(document, path)?,
-    };
-    let has_key = pair.0 == KEY_FIELD || pair.1 == KEY_FIELD;
-    Ok(if has_key { key_text(scalar).map(without_zero_fraction) } else { matching_text(scalar) })
+fn row(tag: String, rest: Vec<u8>, value: Vec<u8>) -> Contribution {
+    Contribution { tag: tag.into(), rows: vec![(rest.into(), value.into())], count: 1, sums: Vec::new() }
 }
 
-fn scalar_at<'a>(document: &Document<'a>, path: &str) -> Result<Scalar<'a>> {
-    let scalar = document.raw(path).map_or(Some(Scalar::Nothing), scalar_of);
-    scalar.ok_or_else(|| format!("the field {path} is neither a text nor a number nor true or false"))
+fn too_long_key(bytes_max: usize) -> String {
+    format!("its key has more than {bytes_max} bytes")
+}
+
+/// The key of a document in the key of its row. A document with a longer one is bad.
+fn stored_key(key: &[u8]) -> Vec<u8> {
+    if key.len() <= KEY_BYTES_MAX {
+        return key.to_vec();
+    }
+    [&key[..KEY_BYTES_MAX / 2], format!("{:016x}", stable_hash(key)).as_bytes()].concat()
 }
 
 /// FNV-1a. Stored keys contain the result, so it must be the same in all builds.

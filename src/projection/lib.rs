@@ -9,8 +9,9 @@
 //! does that for a sample of documents.
 //!
 //! A document makes one [`Contribution`] to each of its tags. With `for_each`, it has a tag for each element of a list.
-//! The order is `join`, `for_each`, `where`, the `computed` fields, and then the tags and rows. Joins, groups and distinct
-//! counts need several projectors (`steps`), and `fetch` adds fields when a row is read.
+//! The order is `join`, `for_each`, `where` and the computed fields (`source_expressions`), and then the tags and rows.
+//! Joins, groups, distinct counts and `formulas` need several projectors (`steps`), and `fetch` adds fields when a row
+//! is read. Each projector counts its bad documents in a hidden group ([`Omissions`]).
 //!
 //! Releases differ in how they read documents. The view's edition (`types::Edition`) says which rules apply.
 //!
@@ -40,16 +41,24 @@ mod effect;
 mod elements;
 mod exact_number;
 mod excerpt;
+mod expression;
 mod fetch;
 mod filter;
+mod formulas;
 mod groups;
+mod join_advice;
+mod join_order;
 mod join_side;
+mod join_totals;
+mod join_values;
 mod key;
 mod lookup;
 mod number_forms;
+mod omissions;
 mod order;
 mod owner;
 mod paths;
+mod preparation;
 mod preview;
 mod projector;
 mod recompute;
@@ -57,6 +66,7 @@ mod related;
 mod replacement;
 mod sample;
 mod source;
+mod source_expressions;
 mod spelling;
 mod steps;
 #[cfg(test)]
@@ -79,15 +89,18 @@ pub use effect::{Effect, RowChange, coalesce};
 pub use fetch::{FetchPage, Fetcher, row_too_large};
 pub use key::{CUT_KEY, VIEW_KEY_BYTES_MAX, hidden_prefix, hides, tag_of_text, tag_of_values, values_of_tag};
 pub use lookup::KeyFormat;
+pub use omissions::Omissions;
 pub use owner::OwnerPath;
 pub use preview::Preview;
-pub use projector::{Projected, Projector};
+pub use projector::{Derived, Projected, Projector};
 pub use recompute::Recompute;
 pub use related::{Fetch, Join};
 pub use replacement::{ReplacementRisks, ReplacementSample};
 pub use sample::{ChangeCost, MatchFindings, SampleLimits, SampleRead, Sampler, ViewCost, ViewSample};
 pub use source::{OrderBy, PartitionValue, Source};
-pub use steps::{InputReader, MemoryView, Snapshots, StepInput, StepKind, ViewPlan, ViewStep, hidden_range_around};
+pub use steps::{
+    InputReader, JoinForm, MemoryView, Snapshots, StepInput, StepKind, ViewPlan, ViewStep, hidden_range_around,
+};
 pub use time_order::sort_text;
 pub use warnings::SharedTagSearch;
 pub use window::{RowSum, Window, is_of_group};

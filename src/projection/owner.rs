@@ -100,7 +100,8 @@ mod tests {
             for edition in (1..=Edition::NEWEST.into()).map(Edition::from) {
                 let projector = Projector::compile(&definition, edition).unwrap();
                 let effects = projector.effects(0, b"k", None, Some(value.as_bytes())).effects;
-                assert_eq!(effects.first().map(|effect| slot(&effect.tag)), expected, "{value} in {edition:?}");
+                let visible = effects.iter().find(|effect| !crate::hides(&effect.key()));
+                assert_eq!(visible.map(|effect| slot(&effect.tag)), expected, "{value} in {edition:?}");
             }
         }
     }

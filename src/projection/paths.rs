@@ -1,6 +1,6 @@
 //! The paths and names in a definition, and their limits.
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 use trivet_base::types::{Error, Result};
 
 use super::elements::path_inside;
@@ -36,6 +36,20 @@ impl From<OrderBy> for String {
     fn from(order: OrderBy) -> String {
         format!("{}{}", if order.descending { "-" } else { "" }, order.path)
     }
+}
+
+/// Reads `order_by`, which is a list or a single path.
+pub fn one_or_more<'de, D: Deserializer<'de>>(from: D) -> std::result::Result<Vec<OrderBy>, D::Error> {
+    #[derive(Deserialize)]
+    #[serde(untagged, expecting = "order_by takes a field like \"-total\", or a list of fields")]
+    enum WrittenOrder {
+        One(OrderBy),
+        More(Vec<OrderBy>),
+    }
+    Ok(match WrittenOrder::deserialize(from)? {
+        WrittenOrder::One(order) => vec![order],
+        WrittenOrder::More(all) => all,
+    })
 }
 
 /// Checks a path in the setting `of`.

@@ -1,6 +1,6 @@
 //! Compiled definitions, which turn a change of one source row into effects on rows of the view.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -8,12 +8,15 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Edition, Result};
 
 use super::aggregates::Measure;
-use super::contribution::{Contribution, Contributor, shared_members};
+use super::contribution::{Contribution, Contributor, Findings, shared_members};
 use super::decimal::Decimal;
 use super::definition::{Definition, Function, Kind};
 use super::effect::{Effect, FunctionKind, GroupValue, RowChange};
 use super::join_side::JoinSide;
+use super::join_totals::JoinTotals;
 use super::key;
+use super::omissions::{self, Omissions};
+use super::time_zone::TimeZones;
 
 /// A compiled definition. Clones share the compiled expressions.
 #[derive(Clone)]
@@ -26,6 +29,8 @@ pub struct Projector {
     parts: Vec<String>,
     /// The name of the field that holds the tag, or its first value, in the rows of groups.
     label: String,
+    /// The tag of the group that counts its omissions, from the sixth edition on.
+    omissions_tag: Option<Bytes>,
 }
 
 /// What a projector makes of its sources.
@@ -37,6 +42,17 @@ enum ProjectorSources {
     DistinctValues(Arc<[Contributor]>),
     /// The rows of both sides of a join.
     Join(Arc<[JoinSide; 2]>),
+    /// A group for each join value, with sums over its matches.
+    Totals(Arc<JoinTotals>),
+}
+
+/// All that a view stores for one document.
+#[non_exhaustive]
+pub struct Derived {
+    /// Its contributions in the order of their tags, including the one to the view's [`Omissions`].
+    pub parts: Vec<Contribution>,
+    /// If the document is bad: the reason, which names fields but contains no values.
+    pub bad: Option<String>,
 }
 
 /// The result of projecting a change of a source row.
@@ -49,11 +65,15 @@ pub struct Projected {
 }
 
 impl Projector {
-    /// Compiles the declared sources of a definition.
-    pub(crate) fn of_sources(definition: &Definition, edition: Edition, tag_prefix: String) -> Result<Projector> {
-        let zones = Arc::new(definition.zone_offsets(edition)?);
+    /// Compiles the declared sources of a definition that has no formulas.
+    pub(crate) fn of_sources(
+        definition: &Definition,
+        edition: Edition,
+        zones: &Arc<TimeZones>,
+        tag_prefix: String,
+    ) -> Result<Projector> {
         let sources = (0..definition.sources.len())
-            .map(|number| Contributor::new(definition, number, edition, &zones, &tag_prefix));
+            .map(|number| Contributor::new(definition, number, edition, zones, &tag_prefix));
         let sources = sources.collect::<Result<Vec<_>>>()?;
 
         let counts_distinct = definition.counts_distinct();
@@ -61,7 +81,9 @@ impl Projector {
         let values = measures.map(|((name, measure), shares_with)| {
             let what = match measure {
                 Measure::Function(Function::Count) if !counts_distinct => FunctionKind::Count,
-                Measure::Function(Function::Count | Function::Sum(_)) | Measure::CountDistinct(_) => FunctionKind::Sum,
+                Measure::Function(Function::Count | Function::Sum(_)) => FunctionKind::Sum,
+                Measure::CountDistinct(_) | Measure::CountValues(_) => FunctionKind::Sum,
+                Measure::Formula => unreachable!("the plan has replaced each formula by its functions"),
                 Measure::Function(Function::Min(_)) => FunctionKind::Min,
                 Measure::Function(Function::Max(_)) => FunctionKind::Max,
                 Measure::Function(Function::Avg(_)) => FunctionKind::Avg,
@@ -82,7 +104,30 @@ impl Projector {
             parts: definition.sources.iter().filter_map(|source| source.part.clone()).collect(),
             sources: ProjectorSources::Declared { sources: sources.into(), counts_distinct },
             tag_prefix,
+            omissions_tag: None,
         })
+    }
+
+    /// Makes the projector count its omissions, as the step of this number in a view of this edition.
+    pub(crate) fn as_step(self, step: usize, edition: Edition) -> Projector {
+        // The step of the groups counts the documents whose values are collected.
+        let counts = edition.counts_omissions() && !matches!(self.sources, ProjectorSources::DistinctValues(_));
+        Projector { omissions_tag: counts.then(|| omissions::tag_of_step(step)), ..self }
+    }
+
+    /// The key of the hidden row with the [`Omissions`] of this step. The row is absent while there are none. `None` if
+    /// the step counts none.
+    pub fn omissions_key(&self) -> Option<Bytes> {
+        self.omissions_tag.as_ref().map(|tag| key::under(tag, b""))
+    }
+
+    /// The step that adds up the matches of a join.
+    pub(crate) fn of_totals(totals: JoinTotals) -> Projector {
+        let sum = |place: usize| GroupValue { name: place.to_string(), what: FunctionKind::Sum, shares_with: None };
+        let values = (0..totals.summands.len()).map(sum).collect();
+        let tag_prefix = totals.side.tag_prefix.clone();
+        let sources = ProjectorSources::Totals(Arc::new(totals));
+        Projector { values, ..Projector::of_hidden_step(Kind::Aggregate, sources, tag_prefix) }
     }
 
     /// The step that collects the values of this projector's distinct counts.
@@ -100,12 +145,22 @@ impl Projector {
     }
 
     fn of_hidden_step(kind: Kind, sources: ProjectorSources, tag_prefix: String) -> Projector {
-        Projector { kind, sources, tag_prefix, values: Vec::new(), parts: Vec::new(), label: String::new() }
+        let label = String::new();
+        Projector { kind, sources, tag_prefix, values: Vec::new(), parts: Vec::new(), label, omissions_tag: None }
+    }
+
+    /// The side of a join that reads this input.
+    pub(crate) fn join_side(&self, input: usize) -> Option<&JoinSide> {
+        if let ProjectorSources::Join(sides) = &self.sources { sides.get(input) } else { None }
     }
 
     /// Whether a key of the view belongs to the step of this projector.
     #[doc(hidden)]
     pub fn derives(&self, key: &[u8]) -> bool {
+        if let Some(tag) = key.get(1..).filter(|tag| omissions::is_tag(tag)) {
+            let rest = self.omissions_tag.as_ref().and_then(|own| tag.strip_prefix(&own[..]));
+            return rest.is_some_and(|rest| rest.starts_with(b"}"));
+        }
         if self.tag_prefix.is_empty() {
             return !key::has_hidden_tag(key);
         }
@@ -122,16 +177,10 @@ impl Projector {
     /// there is no row. A bad document counts as no row. Rows and groups to which both values contribute the same get
     /// no effect.
     pub fn effects(&self, source: usize, key: &[u8], before: Option<&[u8]>, after: Option<&[u8]>) -> Projected {
-        let mut projected = Projected::default();
-        let old_parts = before.and_then(|value| self.contributions(source, key, value).ok()).unwrap_or_default();
-        let new_parts = match after.map(|value| self.contributions(source, key, value)) {
-            None => Vec::new(),
-            Some(Ok(parts)) => parts,
-            Some(Err(bad)) => {
-                projected.bad = Some(bad);
-                Vec::new()
-            }
-        };
+        let old_parts = before.map(|value| self.derive(source, key, value).parts).unwrap_or_default();
+        let new = after.map(|value| self.derive(source, key, value));
+        let (new_parts, bad) = new.map(|Derived { parts, bad }| (parts, bad)).unwrap_or_default();
+        let mut projected = Projected { effects: Vec::new(), bad };
 
         // Delete the rows that only the old document has, and write those that are new or differ.
         let effects = &mut projected.effects;
@@ -152,23 +201,17 @@ impl Projector {
         }
 
         // The rows of groups come last, because they are computed from the members that have just changed.
-        let removed = except(&old_parts, &new_parts);
-        let added = except(&new_parts, &old_parts);
-        match self.kind {
-            Kind::Rekeyed => {}
-            Kind::Aggregate => {
-                for (part, sign) in removed.map(|part| (part, -1)).chain(added.map(|part| (part, 1_i64))) {
-                    let sums = part.sums.iter().map(|&sum| if sign < 0 { sum.negated() } else { sum }).collect();
-                    effects.push(Effect { tag: part.tag.clone(), change: self.group_change(sign * part.count, sums) });
-                }
+        let has_group = |part: &&Contribution| self.kind_of(&part.tag) != Kind::Rekeyed;
+        let removed = old_parts.iter().filter(has_group).filter(|part| differs(part, &new_parts));
+        let added = new_parts.iter().filter(has_group).filter(|part| differs(part, &old_parts));
+        let mut merged = None;
+        for (part, sign) in removed.map(|part| (part, -1)).chain(added.map(|part| (part, 1_i64))) {
+            if self.kind_of(&part.tag) == Kind::Merged && merged.replace(&part.tag) == Some(&part.tag) {
+                continue;
             }
-            Kind::Merged => {
-                let mut tags: Vec<&Bytes> = removed.chain(added).map(|part| &part.tag).collect();
-                tags.dedup();
-                for tag in tags {
-                    effects.push(Effect { tag: tag.clone(), change: self.group_change(0, Vec::new()) });
-                }
-            }
+            let sums = part.sums.iter().map(|&sum| if sign < 0 { sum.negated() } else { sum }).collect();
+            effects
+                .push(Effect { tag: part.tag.clone(), change: self.group_change(&part.tag, sign * part.count, sums) });
         }
         projected
     }
@@ -178,9 +221,15 @@ impl Projector {
         self.kind
     }
 
+    /// The kind of the rows with this tag.
+    pub(crate) fn kind_of(&self, tag: &[u8]) -> Kind {
+        if omissions::is_tag(tag) { Kind::Aggregate } else { self.kind }
+    }
+
     /// The change that rewrites the row of an aggregate or a merged document. It adds to the totals of an aggregate.
-    pub(crate) fn group_change(&self, count: i64, sums: Vec<Decimal>) -> RowChange {
+    pub(crate) fn group_change(&self, tag: &[u8], count: i64, sums: Vec<Decimal>) -> RowChange {
         match self.kind {
+            _ if omissions::is_tag(tag) => omissions::group_change(count, sums),
             Kind::Merged => RowChange::Merge { parts: self.parts.clone() },
             _ => RowChange::Group { label: self.label.clone(), told: self.values.clone(), count, sums },
         }
@@ -196,8 +245,11 @@ impl Projector {
         parts
     }
 
-    /// The number of sums in the totals of a group.
-    pub(crate) fn sum_count(&self) -> usize {
+    /// The number of sums in the totals of the group with this tag.
+    pub(crate) fn sum_count(&self, tag: &[u8]) -> usize {
+        if omissions::is_tag(tag) {
+            return omissions::SUM_COUNT;
+        }
         self.values.iter().map(|value| value.what.sums()).sum()
     }
 
@@ -231,6 +283,27 @@ impl Projector {
             || self.possible_tag(source, value).is_some_and(|tag| is_wanted(tag.as_bytes()))
     }
 
+    /// Like [`Self::may_have_tag`], for all the parts of [`Self::derive`].
+    pub fn may_derive_tag(&self, source: usize, value: &[u8], is_wanted: impl Fn(&[u8]) -> bool) -> bool {
+        self.omissions_tag.as_deref().is_some_and(&is_wanted) || self.may_have_tag(source, value, is_wanted)
+    }
+
+    /// All that the view stores for a document.
+    pub fn derive(&self, source: usize, key: &[u8], value: &[u8]) -> Derived {
+        let mut findings = Findings::default();
+        let (mut parts, bad) = match self.examine(source, key, value, &mut findings) {
+            Ok(parts) => (parts, None),
+            Err(why) => (Vec::new(), Some(why)),
+        };
+
+        if let Some(tag) = self.omissions_tag.as_ref().filter(|_| bad.is_some() || findings.flaw.is_some()) {
+            let sums = Omissions { documents: bad.is_some().into(), values: bad.is_none().into() }.sums();
+            let place = parts.partition_point(|part| part.tag < *tag);
+            parts.insert(place, Contribution { tag: tag.clone(), rows: Vec::new(), count: 1, sums });
+        }
+        Derived { parts, bad }
+    }
+
     /// The contributions of a document, one for each of its tags. Empty if it does not belong to the view. An error
     /// says why the document is bad, without its values.
     pub fn contributions(
@@ -239,24 +312,35 @@ impl Projector {
         key: &[u8],
         value: &[u8],
     ) -> std::result::Result<Vec<Contribution>, String> {
-        let mut distinct = BTreeSet::new();
+        self.examine(source, key, value, &mut Findings::default())
+    }
+
+    /// Like [`Self::contributions`], and adds to the findings about the document.
+    pub(crate) fn examine(
+        &self,
+        source: usize,
+        key: &[u8],
+        value: &[u8],
+        findings: &mut Findings,
+    ) -> std::result::Result<Vec<Contribution>, String> {
         let parts = match &self.sources {
             ProjectorSources::Declared { sources, counts_distinct } => match sources.get(source) {
-                Some(source) => source.contributions(key, value, &mut distinct)?,
-                None if *counts_distinct => Vec::from_iter(Contribution::of_distinct_value(key, self.sum_count())),
+                Some(source) => source.contributions(key, value, findings)?,
+                None if *counts_distinct => Vec::from_iter(Contribution::of_distinct_value(key, self.sum_count(b""))),
                 None => Vec::new(),
             },
             // The step of the groups reports a bad document.
             ProjectorSources::DistinctValues(sources)
-                if sources[source].contributions(key, value, &mut distinct).is_err() =>
+                if sources[source].contributions(key, value, findings).is_err() =>
             {
                 Vec::new()
             }
             ProjectorSources::DistinctValues(_) => {
-                let tags = distinct.iter().map(|named| Bytes::from(format!("{}{named}", self.tag_prefix)));
+                let tags = findings.distinct.iter().map(|named| Bytes::from(format!("{}{named}", self.tag_prefix)));
                 tags.map(|tag| Contribution { tag, rows: Vec::new(), count: 1, sums: Vec::new() }).collect()
             }
-            ProjectorSources::Join(sides) => Vec::from_iter(sides[source].contribution(key, value)),
+            ProjectorSources::Join(sides) => sides[source].contributions(key, value, findings),
+            ProjectorSources::Totals(totals) => Vec::from_iter(totals.contribution(key, value, findings)?),
         };
 
         parts.iter().for_each(|part| self.assert_valid(part));
@@ -278,7 +362,7 @@ impl Projector {
         let members = if self.kind == Kind::Rekeyed { 0 } else { rows.len() };
         assert!(hidden == members, "{hidden} rows of a document are hidden, but {members} are members");
         if self.kind == Kind::Aggregate {
-            let declared = self.sum_count();
+            let declared = self.sum_count(tag);
             assert!(sums.len() == declared, "a document adds to {} sums, but its group has {declared}", sums.len());
         }
     }
@@ -289,12 +373,10 @@ fn rows_of(parts: &[Contribution]) -> impl Iterator<Item = ((&Bytes, &Bytes), &B
     parts.iter().flat_map(|part| part.rows.iter().map(move |(rest, value)| ((&part.tag, rest), value)))
 }
 
-/// The contributions that have no equal among `others`, which are in the order of their tags.
-fn except<'a>(parts: &'a [Contribution], others: &'a [Contribution]) -> impl Iterator<Item = &'a Contribution> {
-    parts.iter().filter(|part| {
-        let Ok(place) = others.binary_search_by(|other| other.tag.cmp(&part.tag)) else { return true };
-        let other = &others[place];
-        let ignores_members = planted::is(Bug::UnmovedExtreme) && !part.sums.is_empty();
-        part.count != other.count || part.sums != other.sums || (part.rows != other.rows && !ignores_members)
-    })
+/// Whether a contribution has no equal among `others`, which are in the order of their tags.
+fn differs(part: &Contribution, others: &[Contribution]) -> bool {
+    let Ok(place) = others.binary_search_by(|other| other.tag.cmp(&part.tag)) else { return true };
+    let other = &others[place];
+    let ignores_members = planted::is(Bug::UnmovedExtreme) && !part.sums.is_empty();
+    part.count != other.count || part.sums != other.sums || (part.rows != other.rows && !ignores_members)
 }

@@ -29,8 +29,10 @@ pub(crate) struct MemoryRows(pub BTreeMap<Bytes, Bytes>);
 impl Recompute {
     /// A view without rows.
     pub fn compile(definition: &Definition, edition: Edition) -> Result<Recompute> {
-        if definition.has_steps() {
-            return Err(Error::invalid("a view with join, group_by or count_distinct cannot be computed row by row"));
+        if definition.has_steps() || (edition.combines_steps() && definition.has_formulas()) {
+            return Err(Error::invalid(
+                "a view with join, group_by, count_distinct or a formula cannot be computed row by row",
+            ));
         }
         let projector = Projector::compile(definition, edition)?;
         Ok(Recompute { projector, gathered: Vec::new(), rows: MemoryRows::default() })

@@ -5,10 +5,12 @@ use trivet_base::types::{Error, Result, Template, check_table_name};
 
 use super::elements::path_inside;
 use super::excerpt::shortened;
-use super::paths::{OrderBy, check_include, check_name, check_order_by, check_path};
+use super::paths::{OrderBy, check_include, check_name, check_order_by, check_path, one_or_more};
 
 /// In `on`, this name stands for the key of a row.
 pub const KEY_FIELD: &str = "$key";
+/// Maximum number of joins, and of fetches, in all sources together.
+pub const RELATED_MAX: usize = 8;
 /// Maximum number of pairs in `on`.
 const JOIN_FIELDS_MAX: usize = 8;
 
@@ -29,7 +31,7 @@ pub struct Join {
     #[serde(default, rename = "where", skip_serializing_if = "Option::is_none")]
     pub filter: Option<String>,
     /// The order of the list. The keys of the matches decide ties.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "one_or_more")]
     pub order_by: Vec<OrderBy>,
     /// The fields of a match that the document gets; `None` means all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -82,16 +84,34 @@ impl<'a> Related<'a> {
 /// Checks the joins and fetches of one table, and those inside them.
 pub(crate) fn check_related(joins: &[(String, Join)], fetches: &[(String, Fetch)]) -> Result<()> {
     for (place, (name, join)) in joins.iter().enumerate() {
-        check_name("join", name)?;
+        check_related_name("join", name, join.on.iter().map(|(_, ours)| ours.as_str()))?;
         join.check(&joins[place + 1..]).map_err(|error| located("join", name, error))?;
     }
 
     for (name, fetch) in fetches {
-        check_name("fetch", name)?;
+        let template = fetch.template().map_err(|error| located("fetch", name, error))?;
+        check_related_name("fetch", name, template.fields())?;
         if joins.iter().any(|(other, _)| other == name) {
             return Err(Error::invalid(format!("a join and a fetch are both called {name}: rename one of them")));
         }
         fetch.check().map_err(|error| located("fetch", name, error))?;
+    }
+    Ok(())
+}
+
+/// Checks the name of a join or a fetch that finds its rows by these fields. A name like `items.product` adds a field
+/// to each element of a list.
+fn check_related_name<'a>(kind: &str, name: &str, mut fields: impl Iterator<Item = &'a str>) -> Result<()> {
+    let Some((list, field)) = name.rsplit_once('.') else { return check_name(kind, name) };
+    check_path(kind, name)?;
+    check_name(kind, field)?;
+    if name.contains(['"', '\\']) || name.contains(char::is_control) {
+        return check_name(kind, name);
+    }
+    if !fields.any(|path| path_inside(list, path).is_some_and(|rest| !rest.is_empty())) {
+        let text =
+            format!("{kind}.{name} adds a field to each element of {list}, so it needs a path like {list}.FIELD");
+        return Err(Error::invalid(text));
     }
     Ok(())
 }
@@ -104,7 +124,8 @@ pub(crate) fn check_path_in_joins(path: &str, joins: &[(String, Join)], for_each
     let for_each = for_each.and_then(|list| path_inside(name, list));
     if join.many && for_each != Some("") {
         return Err(Error::invalid(format!(
-            "{path} leads into the list {name}: choose its fields with include in join.{name}, or use for_each"
+            "{path} leads into the list {name}: choose its fields with include in join.{name}, use for_each, or add \
+             them up in a computed field, as in sum(doc.{path})"
         )));
     }
     check_path_in_joins(rest, &join.joins, for_each)
@@ -126,7 +147,7 @@ impl Join {
             check_path("on", ours)?;
             let leads_into = |name: &str| path_inside(name, ours).is_some_and(|rest| !rest.is_empty());
             if let Some((name, _)) = later.iter().find(|(name, _)| leads_into(name)) {
-                return Err(Error::invalid(format!("on uses {ours}, so join.{name} must come first")));
+                return Err(Error::invalid(format!("on uses {ours}, but join.{name} needs this join")));
             }
         }
 
@@ -136,8 +157,9 @@ impl Join {
         check_order_by(&self.order_by)?;
         self.include.as_deref().map_or(Ok(()), check_include)?;
 
-        let mut paths = self.paths().chain(self.include.iter().flatten()).chain(our_fields(&self.joins));
+        let mut paths = self.paths().chain(self.include.iter().flatten());
         paths.try_for_each(|path| check_path_in_joins(path, &self.joins, None))?;
+        check_our_fields(&self.joins, None)?;
         check_related(&self.joins, &self.fetches)
     }
 
@@ -150,6 +172,15 @@ impl Join {
 /// The fields of a document by which these joins find their matches.
 pub(crate) fn our_fields(joins: &[(String, Join)]) -> impl Iterator<Item = &String> {
     joins.iter().flat_map(|(_, join)| &join.on).map(|(_, ours)| ours)
+}
+
+/// Refuses a field in `on` that leads into the list of another join, unless the join is one for each of its elements.
+pub(crate) fn check_our_fields(joins: &[(String, Join)], for_each: Option<&str>) -> Result<()> {
+    for (name, join) in joins {
+        let list = name.rsplit_once('.').map(|(list, _)| list).or(for_each);
+        join.on.iter().try_for_each(|(_, ours)| check_path_in_joins(ours, joins, list))?;
+    }
+    Ok(())
 }
 
 impl Fetch {

@@ -8,7 +8,9 @@ use serde_json::Value;
 
 use super::excerpt::shortened;
 use super::filter::{ExpressionPlace, ExpressionUsage};
+use super::join_order::{joins_beside_elements, sort_joins};
 pub use super::paths::OrderBy;
+use super::paths::one_or_more;
 use super::related::{Fetch, Join, by_name};
 
 /// Maximum number of values in `partition_by`.
@@ -48,6 +50,8 @@ pub struct Source {
     pub joins: Vec<(String, Join)>,
     /// The fetches of the view's rows, each with the name of its field.
     pub fetches: Vec<(String, Fetch)>,
+    /// Whether the documents are the groups of an aggregate, and the computed fields its formulas.
+    pub(crate) has_formulas: bool,
 }
 
 /// One of the values that make up a tag.
@@ -81,6 +85,16 @@ impl Source {
         let is_one_value =
             !self.partition_by.is_empty() && self.partition_values.is_empty() && self.group_by.is_empty();
         !self.counter && !is_computed && self.for_each.is_none() && is_one_value
+    }
+
+    /// The names of the joins that have a match for each element of `for_each`.
+    pub(crate) fn joins_beside_elements(&self) -> Vec<String> {
+        joins_beside_elements(&self.joins, &self.fields, self.for_each.as_deref())
+    }
+
+    /// Puts the joins into the order in which they need each other.
+    pub(crate) fn sort_joins(&mut self) {
+        sort_joins(&mut self.joins, &self.fields);
     }
 
     /// How this source uses an expression at this place.
@@ -200,14 +214,14 @@ struct WrittenSource {
     #[serde(default, skip_serializing_if = "serde_json::Map::is_empty", deserialize_with = "each_name_once")]
     fields: serde_json::Map<String, Value>,
     partition_by: Value,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "one_or_more")]
     order_by: Vec<OrderBy>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     include: Option<Vec<String>>,
     #[serde(default, rename = "as", skip_serializing_if = "Option::is_none")]
     part: Option<String>,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    group_by: Vec<String>,
+    #[serde(default, skip_serializing_if = "Value::is_null")]
+    group_by: Value,
     #[serde(default, with = "by_name", skip_serializing_if = "Vec::is_empty")]
     join: Vec<(String, Join)>,
     #[serde(default, with = "by_name", skip_serializing_if = "Vec::is_empty")]
@@ -235,14 +249,10 @@ impl TryFrom<WrittenSource> for Source {
             Value::String(expression) => Ok((name, expression)),
             _ => Err(format!("fields.{} takes an expression in quotes, like \"doc.price * 2\"", shortened(&name))),
         });
-        let fields = fields.collect::<Result<_, String>>()?;
+        let mut fields = fields.collect::<Result<_, String>>()?;
+        let group_by = read_group_by(written.group_by, &mut fields)?;
 
-        let listed = match partition_by {
-            Value::Array(listed) => listed,
-            one => vec![one],
-        };
-        let values: Option<Vec<PartitionValue>> = listed.into_iter().map(PartitionValue::read).collect();
-        let values = values.filter(|values| values.len() <= PARTITION_VALUES_MAX);
+        let values = read_values(partition_by).filter(|values| values.len() <= PARTITION_VALUES_MAX);
         let mut partition_values = values.ok_or_else(|| {
             format!(
                 "partition_by takes a field like \"user.id\", a named expression like {{ id = \"key\" }}, or a list \
@@ -268,11 +278,36 @@ impl TryFrom<WrittenSource> for Source {
             order_by,
             include,
             part,
-            group_by: written.group_by,
+            group_by,
             joins: written.join,
             fetches: written.fetch,
+            has_formulas: false,
         })
     }
+}
+
+/// Reads a path, a named expression, or a list of these.
+fn read_values(written: Value) -> Option<Vec<PartitionValue>> {
+    match written {
+        Value::Array(listed) => listed.into_iter().map(PartitionValue::read).collect(),
+        one => PartitionValue::read(one).map(|value| vec![value]),
+    }
+}
+
+/// Reads the paths of `group_by`. A named expression becomes one of the computed `fields`.
+fn read_group_by(written: Value, fields: &mut BTreeMap<String, String>) -> Result<Vec<String>, String> {
+    let values = if written.is_null() { Some(Vec::new()) } else { read_values(written) };
+    let values =
+        values.ok_or("group_by takes a field, a named expression like { day = \"date(doc.at)\" }, or a list")?;
+
+    for value in &values {
+        if let PartitionValue::Computed { name, expression } = value
+            && fields.insert(name.clone(), expression.clone()).is_some()
+        {
+            return Err(format!("{} is named twice in fields and group_by", shortened(name)));
+        }
+    }
+    Ok(values.iter().map(|value| value.name().to_owned()).collect())
 }
 
 impl From<Source> for WrittenSource {
@@ -295,7 +330,7 @@ impl From<Source> for WrittenSource {
             order_by,
             include,
             part,
-            group_by: source.group_by,
+            group_by: if source.group_by.is_empty() { Value::Null } else { source.group_by.into() },
             join: source.joins,
             fetch: source.fetches,
         }

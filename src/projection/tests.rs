@@ -5,6 +5,8 @@ mod computed;
 mod golden;
 mod history;
 mod lists;
+mod omissions;
+mod reference;
 mod times;
 mod unchanged;
 
@@ -351,14 +353,13 @@ fn errors_for_invalid_view_definitions_name_the_cause() {
         ("partition_by = \"user.id\"", "partition_by = \"user..id\"", "partition_by names a field"),
         ("doc.status != 'test'", "doc.status ==", "not a valid CEL"),
         ("doc.status != 'test'", "dog.status == 1", "'dog'"),
-        ("sum(amount)", "median(amount)", "'median' is not an aggregate function"),
-        ("sum(amount)", "count(*)", "write count without brackets"),
+        ("sum(amount)", "median(amount)", "'median(amount)' is not an aggregate function"),
+        ("sum(amount)", "amount / 2", "'amount / 2' is not an aggregate function"),
         ("sum(amount)", "sum", "'sum' is not an aggregate function"),
         ("orders = \"count\"", "orders = 5", "is not text"),
         ("orders = \"count\"", "spent = \"count\"", "duplicate key"),
         ("orders = \"count\"", "\"\" = \"count\"", "name of an aggregate"),
         ("orders = \"count\"", "id = \"count\"", "another name"),
-        ("doc.status != 'test'", "doc.tags.exists(t, doc.tags.exists(u, t == u))", "square"),
         ("table = \"returns\"", "table = \"orders\"", "named twice"),
         ("as = \"price\"", "as = \"base\"", "two sources"),
         ("as = \"price\"", "", "needs a name for its part"),
@@ -413,7 +414,7 @@ fn errors_for_invalid_view_definitions_name_the_cause() {
 fn errors_about_bad_documents_name_the_cause_but_no_document_values() {
     let bad = |text: &str, value: &str| {
         let definition = Definition::parse(text).expect("it is one");
-        let projector = Projector::compile(&definition, Edition::NEWEST).expect("one");
+        let projector = Projector::compile(&definition, Edition::Fifth).expect("one");
         projector.effects(0, b"o", None, Some(value.as_bytes())).bad
     };
     for (value, says) in [

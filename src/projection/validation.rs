@@ -1,16 +1,15 @@
 //! Checks that the settings of a parsed definition fit together. `filter` checks its expressions.
 
-use trivet_base::types::{Error, Result, SHARDS_MAX, check_table_name};
+use trivet_base::types::{Edition, Error, Result, SHARDS_MAX, check_table_name};
 
+use super::aggregates::{Function, Measure};
 use super::definition::{AGGREGATES_MAX, BadDocuments, Definition, Kind, SOURCES_MAX};
 use super::elements::path_inside;
 use super::excerpt::shortened;
 use super::paths::{PATH_BYTES_MAX, check_include, check_name, check_order_by, check_path};
-use super::related::{check_path_in_joins, check_related, our_fields};
+use super::related::{RELATED_MAX, check_our_fields, check_path_in_joins, check_related, our_fields};
 use super::source::{PartitionValue, Source};
 
-/// Maximum number of joins, and of fetches, in all sources together.
-const RELATED_MAX: usize = 8;
 /// Maximum number of computed fields of a source.
 const COMPUTED_FIELDS_MAX: usize = 32;
 
@@ -65,10 +64,13 @@ impl Definition {
             self.check_source(number, source)?;
         }
         self.check_groups()?;
+        if functions.iter().any(|(_, measure)| matches!(measure, Measure::Formula)) {
+            self.check_formulas()?;
+        }
         self.check_cuts()
     }
 
-    fn check_cuts(&self) -> Result<()> {
+    pub(crate) fn check_cuts(&self) -> Result<()> {
         if self.whole_transactions && self.on_bad_document == BadDocuments::Stop {
             return Err(Error::invalid(
                 "this view shows whole transactions, so the correction of a bad document would wait behind it: remove \
@@ -83,29 +85,54 @@ impl Definition {
         for source in &self.sources {
             check_related(&source.joins, &source.fetches)?;
             let has_bare_rows = self.kind != Kind::Aggregate && source.include.is_none();
-            if source.counter && (!source.joins.is_empty() || has_bare_rows && !source.fetches.is_empty()) {
-                return Err(Error::invalid(
-                    "a counter has no fields to join or fetch by: remove join, fetch or counter",
-                ));
-            }
-            if let Some(name) = our_fields(&source.joins).find(|path| source.fields.contains_key(*path)) {
-                return Err(Error::invalid(format!(
-                    "joins come before fields, so on cannot use {name}: name a stored field"
-                )));
+            if source.counter && source.joins.is_empty() && has_bare_rows && !source.fetches.is_empty() {
+                return Err(Error::invalid("a counter has no fields to fetch by: remove fetch or counter"));
             }
 
-            let is_in_element =
-                |path: &&String| source.for_each.as_ref().is_some_and(|list| path_inside(list, path).is_some());
-            if let Some(path) = our_fields(&source.joins).find(is_in_element) {
-                return Err(Error::invalid(format!(
-                    "joins come before for_each, so on cannot use {path}: use fetch, or store the elements in a table"
-                )));
-            }
-            our_fields(&source.joins).try_for_each(|path| check_path_in_joins(path, &source.joins, None))?;
-            let mut paths = source.paths().into_iter().chain(self.aggregated_paths()).chain(source.for_each.clone());
+            check_our_fields(&source.joins, source.for_each.as_deref())?;
+            // A calculation such as `sales.size()` can use the list itself.
+            let aggregated = self.aggregated_paths().into_iter().filter(|path| !path.contains('('));
+            let mut paths = source.paths().into_iter().chain(aggregated).chain(source.for_each.clone());
             paths.try_for_each(|path| check_path_in_joins(&path, &source.joins, source.for_each.as_deref()))?;
         }
         Ok(())
+    }
+
+    /// Names a part of the definition that the nodes of version 0.5.0 cannot parse.
+    pub(crate) fn combined_steps(&self) -> Option<&'static str> {
+        let related = self.related();
+        let any = |has: fn(&Source) -> bool| self.sources.iter().any(has);
+        let joins = self.sources.iter().map(|it| &it.joins).chain(related.joins.iter().map(|it| &it.joins));
+        let fetches = self.sources.iter().map(|it| &it.fetches).chain(related.joins.iter().map(|it| &it.fetches));
+        let fetches = fetches.chain(related.fetches.iter().map(|it| &it.fetches));
+        let mut names = joins.flatten().map(|(name, _)| name).chain(fetches.flatten().map(|(name, _)| name));
+
+        let is_released = |text: &str| text.trim().starts_with("count_distinct") || text.parse::<Function>().is_ok();
+        let has_formula = self.measures().unwrap_or_default().iter().any(|(_, it)| matches!(it, Measure::Formula));
+        let reads_list = |source: &Source| {
+            let mut paths = self.aggregated_paths().into_iter();
+            paths.any(|path| check_path_in_joins(&path, &source.joins, source.for_each.as_deref()).is_err())
+        };
+
+        if has_formula || !self.aggregates.values().all(|text| text.as_str().is_some_and(is_released)) {
+            Some("views with count(FIELD), or with aggregates that use others")
+        } else if names.any(|name| name.contains('.')) || any(joins_elements) {
+            Some("views that join or fetch for the elements of a list")
+        } else if any(|source| our_fields(&source.joins).any(|path| source.fields.contains_key(path))) {
+            Some("views that join by a computed field")
+        } else if any(|source| source.counter && !source.joins.is_empty()) {
+            Some("views that join counters")
+        } else {
+            self.sources.iter().any(reads_list).then_some("views that add up the list of a join")
+        }
+    }
+
+    /// Refuses a definition that this edition cannot derive.
+    pub(crate) fn check_edition(&self, edition: Edition) -> Result<()> {
+        match self.combined_steps().filter(|_| !edition.combines_steps()) {
+            Some(feature) => Err(Error::invalid(format!("{feature} need edition 6: raise the feature level"))),
+            None => Ok(()),
+        }
     }
 
     fn check_partition(&self, source: &Source) -> Result<()> {
@@ -171,6 +198,12 @@ impl Definition {
             _ => Ok(()),
         }
     }
+}
+
+/// Whether the `on` of a join reads the element of `for_each`.
+fn joins_elements(source: &Source) -> bool {
+    let list = source.for_each.as_deref();
+    our_fields(&source.joins).any(|path| list.is_some_and(|list| path_inside(list, path).is_some()))
 }
 
 fn check_for_each(source: &Source) -> Result<()> {

@@ -1,6 +1,6 @@
 //! Warnings about a valid definition that probably does not say what its author means.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 use bytes::Bytes;
 use serde_json::{Value, json};
@@ -12,7 +12,11 @@ use super::computed::expression_of_calculation;
 use super::contribution::Contribution;
 use super::definition::Definition;
 use super::excerpt::clipped;
+use super::expression::Expression;
 use super::filter::is_calculation;
+use super::join_advice::JoinUses;
+use super::related::our_fields;
+use super::source_expressions::SourceExpressions;
 
 /// The search for two rows of one source that belong to the same merged document.
 #[derive(Default)]
@@ -56,35 +60,60 @@ impl Definition {
         self.remarks(&[], Edition::NEWEST)
     }
 
-    /// Warns of calculations that a view of this edition does not compute, of unused computed fields, and of the forms
-    /// of numbers. `found` holds the findings about the sources. This parses expressions.
+    /// Warns of calculations that a view of this edition does not compute, of divisions that lose their fraction, of
+    /// unused computed fields and joins, and of the values in documents. `found` holds the findings about the sources.
+    /// This parses expressions.
     pub fn remarks(&self, found: &[&Census], edition: Edition) -> Vec<String> {
-        let aggregated = self.aggregated_paths();
-        let is_field = |path: &str| found.iter().any(|census| census.documents > 0 && !census.lacking.contains(path));
-        let mut remarks = Vec::new();
+        let Ok(grouped) = self.without_formulas(edition) else { return Vec::new() };
+        let mut remarks = grouped.uncomputed_calculations(found, edition);
 
-        // A name such as `km/h` only looks like a calculation. It needs no warning if documents have that field.
-        for path in aggregated.iter().filter(|path| is_calculation(path) && !is_field(path)) {
-            let cause = match self.sources.iter().find_map(|source| expression_of_calculation(source, path).err()) {
-                Some(error) => error.message,
-                None if edition.calculates_in_aggregates() => continue,
-                None => format!("run `trivet view rebuild {}` at the newest feature level", self.name),
-            };
-            remarks.push(format!("an aggregate reads a field named '{path}' and computes nothing: {cause}"));
-        }
+        let expressions = grouped.compile_expressions().unwrap_or_default();
+        remarks.extend(expressions.iter().filter(|expression| expression.may_truncate()).map(|expression| {
+            format!(
+                "in {}, the division of two whole numbers drops the fraction, so 80 / 100 is 0; write decimal(A) / B to \
+                 keep it, or int(A / B) to drop it",
+                expression.place
+            )
+        }));
 
-        for source in &self.sources {
-            let paths = source.paths();
-            for name in source.fields.keys().filter(|name| !paths.contains(*name) && !aggregated.contains(*name)) {
+        for source in &grouped.sources {
+            let Ok(expressions) = SourceExpressions::compile(&grouped, source) else { continue };
+            let mut used: BTreeSet<String> = source.paths().into_iter().chain(grouped.aggregated_paths()).collect();
+            used.extend(our_fields(&source.joins).cloned());
+            if edition.combines_steps() {
+                used.extend(expressions.iter().flat_map(Expression::computed_fields).map(str::to_owned));
+            }
+
+            for name in source.fields.keys().filter(|name| !used.contains(*name)) {
                 remarks.push(format!(
                     "the computed field {name} of {} is unused: name it in include, order_by, partition_by or an \
                      aggregate",
                     source.table
                 ));
             }
+            remarks.extend(JoinUses::of(&grouped, source, &expressions).warnings());
         }
 
         remarks.extend(found.iter().flat_map(|census| &census.remarks).cloned());
+        remarks
+    }
+
+    fn uncomputed_calculations(&self, found: &[&Census], edition: Edition) -> Vec<String> {
+        let is_field = |path: &str| found.iter().any(|census| census.documents > 0 && !census.lacking.contains(path));
+        let calculations = self.calculations();
+        let mut remarks = Vec::new();
+
+        // A name such as `km/h` only looks like a calculation. It needs no warning if documents have that field.
+        for path in calculations.iter().filter(|path| !is_field(path)) {
+            let is_computed = |source| is_calculation(path) && expression_of_calculation(source, path).is_ok();
+            let cause = match self.mistake_in_calculation(path) {
+                _ if edition == Edition::Fifth && self.sources.iter().all(is_computed) => continue,
+                Some(mistake) if !self.has_formulas() => mistake.message,
+                _ if edition.has_sql_nulls() => continue,
+                _ => format!("run `trivet view rebuild {}` at the newest feature level", self.name),
+            };
+            remarks.push(format!("an aggregate reads a field named '{path}' and computes nothing: {cause}"));
+        }
         remarks
     }
 
@@ -103,6 +132,8 @@ impl Definition {
                 shards: _,
                 time_zones: _,
             } = it;
+            // The edition decides whether a formula needs cuts.
+            let whole_transactions = *whole_transactions || it.has_formulas();
             json!({
                 "kind": kind, "on_bad_document": on_bad_document, "sources": sources, "aggregates": aggregates,
                 "order_by": order_by, "whole_transactions": whole_transactions,

@@ -86,7 +86,8 @@ impl GroupSummary {
         let GroupSummary { tag, count, sums, shown } = self;
         let members =
             MemoryRows(shown.into_iter().flatten().map(|(rest, value)| (key::under(&tag, &rest), value)).collect());
-        apply(&[Effect { tag, change: projector.group_change(count, sums) }], &members)
+        let change = projector.group_change(&tag, count, sums);
+        apply(&[Effect { tag, change }], &members)
     }
 }
 
@@ -147,11 +148,12 @@ impl Window {
             }
         }
 
-        if self.projector.kind() == Kind::Rekeyed || !is_wanted(&key::under(&part.tag, b"")) {
+        let kind = self.projector.kind_of(&part.tag);
+        if kind == Kind::Rekeyed || !is_wanted(&key::under(&part.tag, b"")) {
             return;
         }
         self.add_to_group(part, b"");
-        if self.projector.kind() == Kind::Aggregate {
+        if kind == Kind::Aggregate {
             self.add_to_group(part, &key::totals());
         }
     }

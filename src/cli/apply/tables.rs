@@ -235,7 +235,7 @@ fn check_definition(definition: &Definition, level: Level) -> Result<()> {
     definition.check_functions(Edition::NEWEST)?;
     definition.check_literals(edition)?;
 
-    let stored = definition.clone().with_time_zones(edition)?;
+    let stored = definition.clone().for_edition(edition)?;
     stored.check_level(level)?;
     Projector::compile(&stored, edition).map(drop)
 }

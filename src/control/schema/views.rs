@@ -86,7 +86,7 @@ pub async fn create_view(
             definition.check_literals(edition)?;
         }
 
-        let definition = definition.with_time_zones(edition)?;
+        let definition = definition.for_edition(edition)?;
         definition.check_level(level)?;
         Projector::compile(&definition, edition).map(|_| definition)
     });

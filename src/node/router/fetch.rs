@@ -67,8 +67,9 @@ impl Router {
             return Ok(known.clone());
         }
 
-        let definition = view.descriptor.view.as_ref().map_or("", |view| &view.definition);
-        let fetcher = Arc::new(Fetcher::compile(&Definition::parse_without_expressions(definition)?)?);
+        let declared = view.descriptor.view.as_ref();
+        let definition = Definition::parse_without_expressions(declared.map_or("", |view| &view.definition))?;
+        let fetcher = Arc::new(Fetcher::compile(&definition, declared.map(|view| view.edition).unwrap_or_default())?);
 
         let directory = self.member.directory();
         let mut known = self.fetchers.0.write();

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use trivet_base::catalog::TableEntry;
 use trivet_base::types::{Result, ScanBounds};
-use trivet_projection::{Contribution, StepInput, Suspects, ViewSum, Window};
+use trivet_projection::{Contribution, Derived, StepInput, Suspects, ViewSum, Window};
 
 use super::bad_documents::BadDocument;
 use super::metrics;
@@ -161,22 +161,17 @@ impl Comparison {
 
             let counted_by = expected.totals().and_then(|_| owner(&key));
             let is_wanted = |tag: &[u8]| expected.wants(tag) && owner(tag).is_some();
-            if counted_by.is_none() && !projector.may_have_tag(reading.source, value, is_wanted) {
+            if counted_by.is_none() && !projector.may_derive_tag(reading.source, value, is_wanted) {
                 return Ok(true);
             }
 
-            match projector.contributions(reading.source, &key, value) {
-                Ok(parts) => {
-                    // The tags of one document can lie in ranges that are at different positions.
-                    for (part, shard) in parts.iter().filter_map(|part| Some((part, owner(&part.tag)?))) {
-                        expected.add(shard, part);
-                    }
-                }
-                Err(why) => {
-                    if let Some((totals, shard)) = expected.totals().zip(counted_by) {
-                        totals[shard].add_bad(BadDocument { source, key: key.to_vec(), why });
-                    }
-                }
+            // The tags of one document can lie in ranges that are at different positions.
+            let Derived { parts, bad, .. } = projector.derive(reading.source, &key, value);
+            for (part, shard) in parts.iter().filter_map(|part| Some((part, owner(&part.tag)?))) {
+                expected.add(shard, part);
+            }
+            if let Some((why, (totals, shard))) = bad.zip(expected.totals().zip(counted_by)) {
+                totals[shard].add_bad(BadDocument { source, key: key.to_vec(), why });
             }
             Ok(true)
         };

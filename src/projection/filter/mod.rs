@@ -1,5 +1,5 @@
-//! `where`: a CEL expression over a document (<https://cel.dev>), true for the documents that belong to the view.
-//! Expressions in `partition_by` work the same way, and give a value of the tag. So do computed fields.
+//! Parses the CEL expressions (<https://cel.dev>) of all views, and evaluates those of the first five editions: `where`,
+//! `partition_by` and computed fields. `expression` evaluates those of later editions.
 //!
 //! Expressions come from users, are stored in the catalog and run on the nodes that hold the sources. All nodes must
 //! get the same result for a document. The crate `cel` parses and evaluates them. [`Filter::compile`] replaces some of
@@ -47,15 +47,24 @@ use cel::common::ast::{CallExpr, Expr, IdedExpr, LiteralValue, operators};
 use cel::{Env, Value};
 use trivet_base::types::{Edition, Error, Result};
 
-pub use self::calculation::{calculation_in_cel, is_calculation};
+pub use self::calculation::{
+    calculation_in_cel, calculation_with_names, is_calculation, split_arguments, token_length,
+};
 use self::checks::TIMES;
 pub use self::checks::{check_functions, check_literals};
 use self::evaluation::EVALUATION;
+pub use self::evaluation::STEPS_MAX;
+pub use self::exact::parse_decimal;
+pub use self::patterns::Pattern;
 use self::patterns::Patterns;
 pub use self::run::FilterRun;
 use self::selection::{RESERVED, select};
 use self::shortcut::Shortcut;
+pub use self::syntax::{DEPTH_MAX, TYPES, parse_tree, too_deep};
+#[cfg(test)]
+pub use self::syntax::{EXPRESSION_BYTES_MAX, NESTING_MAX};
 use self::syntax::{UsedVariables, parse, parse_with_uses, parts};
+pub use self::times::nanoseconds;
 use crate::document::Document;
 use crate::time_zone::TimeZones;
 
@@ -87,6 +96,8 @@ pub enum ExpressionPlace {
     Field(String),
     /// This argument of an aggregate. Like a path, it gives null if a field is missing.
     Aggregate(String),
+    /// The aggregate of this name, which is computed from others.
+    Formula(String),
 }
 
 impl ExpressionPlace {
@@ -94,7 +105,9 @@ impl ExpressionPlace {
     pub fn computed_name(&self) -> Option<&str> {
         match self {
             ExpressionPlace::Where | ExpressionPlace::Partition => None,
-            ExpressionPlace::Field(name) | ExpressionPlace::Aggregate(name) => Some(name),
+            ExpressionPlace::Field(name) | ExpressionPlace::Aggregate(name) | ExpressionPlace::Formula(name) => {
+                Some(name)
+            }
         }
     }
 }
@@ -105,6 +118,7 @@ impl fmt::Display for ExpressionPlace {
             ExpressionPlace::Where => f.write_str("`where`"),
             ExpressionPlace::Partition => f.write_str("`partition_by`"),
             ExpressionPlace::Field(name) => write!(f, "`fields.{name}`"),
+            ExpressionPlace::Formula(name) => write!(f, "`aggregates.{name}`"),
             ExpressionPlace::Aggregate(calculation) => write!(f, "`{calculation}`"),
         }
     }

@@ -46,10 +46,37 @@ const MATCHES: &str = "matches a compiled pattern";
 /// A compiled pattern, or the reason why it is invalid.
 type Compiled = Result<Arc<Pattern>, String>;
 
+/// A compiled regular expression.
 #[derive(Debug)]
-struct Pattern {
+pub struct Pattern {
     regex: Regex,
     size: u64,
+}
+
+impl Pattern {
+    /// Compiles a literal by RE2's rules, and adds its size to that of the expression's other patterns.
+    pub fn of_expression(written: &str, size: &mut u64) -> Compiled {
+        let pattern = PatternSource::read(written, true)?.compile(SIZE_MAX.saturating_sub(*size))?;
+        *size += pattern.size;
+        Ok(pattern)
+    }
+
+    /// Compiles a pattern during an evaluation, if it is valid and the evaluation `can_spend` the steps.
+    pub fn of_document(written: &str, can_spend: impl FnOnce(u64) -> bool) -> Option<Arc<Pattern>> {
+        let source = (written.len() <= COMPUTED_BYTES_MAX).then(|| PatternSource::read(written, true))?;
+        let size = source.as_ref().map_or(0, |source| source.size.min(SIZE_MAX));
+        can_spend(COMPILE_STEPS.0 + COMPILE_STEPS.1 * size).then_some(source.ok()?)?.compile(SIZE_MAX).ok()
+    }
+
+    /// The steps that a search in this text counts.
+    pub fn search_steps(&self, text: &str) -> u64 {
+        1 + self.size * text.len() as u64 / BYTES_PER_STEP
+    }
+
+    /// Whether the pattern matches anywhere in the text.
+    pub fn is_match(&self, text: &str) -> bool {
+        self.regex.is_match(text)
+    }
 }
 
 /// The compiled literal patterns of an expression.
@@ -262,9 +289,9 @@ fn matches<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
 
     // Count the search before it runs, so that one beyond the limit never begins.
     if patterns.strict {
-        evaluation.spend(|| 1 + pattern.size * text.inner().len() as u64 / BYTES_PER_STEP)?;
+        evaluation.spend(|| pattern.search_steps(text.inner()))?;
     }
-    Ok(CowVal::owned(CelBool::from(pattern.regex.is_match(text.inner()))))
+    Ok(CowVal::owned(CelBool::from(pattern.is_match(text.inner()))))
 }
 
 /// Compiles a pattern during an evaluation.

@@ -29,7 +29,8 @@ pub const DEPTH_MAX: usize = 32;
 /// the count only estimates the depth.
 pub const CHAIN_LENGTH_MAX: usize = 256;
 /// Names of CEL's types, which an expression may use besides variables.
-const TYPES: &[&str] = &["bool", "bytes", "double", "dyn", "int", "list", "map", "null_type", "string", "type", "uint"];
+pub const TYPES: &[&str] =
+    &["bool", "bytes", "double", "dyn", "int", "list", "map", "null_type", "string", "type", "uint"];
 
 /// Parses an expression, and checks it against the rules at the top of this file.
 pub fn parse(expression: &str) -> Result<IdedExpr> {
@@ -47,6 +48,15 @@ pub struct UsedVariables {
 
 /// Like [`parse`], and also returns which variables the expression uses.
 pub fn parse_with_uses(expression: &str) -> Result<(IdedExpr, UsedVariables)> {
+    let expression = parse_tree(expression)?;
+    let mut checker = SyntaxChecker::default();
+    checker.check(&expression)?;
+    let uses = checker.uses;
+    Ok((expression, uses))
+}
+
+/// Parses an expression within the limits on its text. The caller must limit the depth of the tree to [`DEPTH_MAX`].
+pub fn parse_tree(expression: &str) -> Result<IdedExpr> {
     if expression.len() > EXPRESSION_BYTES_MAX {
         let text = format!("has {} bytes; at most {EXPRESSION_BYTES_MAX} are allowed", expression.len());
         return Err(Error::invalid(text));
@@ -63,11 +73,12 @@ pub fn parse_with_uses(expression: &str) -> Result<(IdedExpr, UsedVariables)> {
         return Err(Error::invalid(text));
     }
 
-    let expression = Parser::default().parse(expression).map_err(|errors| syntax_error(expression, &errors))?;
-    let mut checker = SyntaxChecker::default();
-    checker.check(&expression)?;
-    let uses = checker.uses;
-    Ok((expression, uses))
+    Parser::default().parse(expression).map_err(|errors| syntax_error(expression, &errors))
+}
+
+/// The error for a tree with more than [`DEPTH_MAX`] levels.
+pub fn too_deep() -> Error {
+    Error::invalid(format!("is more than {DEPTH_MAX} operators, fields or indexes deep"))
 }
 
 /// Describes the first syntax error: its place, and the correction if the mistake is a common one.
@@ -184,8 +195,7 @@ impl<'a> SyntaxChecker<'a> {
     fn check(&mut self, part: &'a IdedExpr) -> Result<()> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
-            let text = format!("is more than {DEPTH_MAX} operators, fields or indexes deep");
-            return Err(Error::invalid(text));
+            return Err(too_deep());
         }
 
         match &part.expr {

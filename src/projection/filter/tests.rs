@@ -1,7 +1,5 @@
 //! Tests of `where` expressions: their results in each edition, their cost, and the errors for invalid ones.
 
-mod reference;
-
 use cel::parser::Parser;
 use cel::{Context, ExecutionError};
 

@@ -6,7 +6,7 @@ use trivet_base::text::count;
 use trivet_base::types::{Edition, Result};
 
 use crate::definition::{Definition, Kind};
-use crate::steps::{StepInput, StepKind, ViewPlan, ViewStep};
+use crate::steps::{JoinForm, StepInput, StepKind, ViewPlan, ViewStep};
 
 /// The work of maintaining a view.
 #[derive(Debug, serde::Serialize)]
@@ -35,7 +35,9 @@ impl ViewCost {
     pub fn of(definition: &Definition, edition: Edition) -> Result<ViewCost> {
         let plan = ViewPlan::compile(definition, edition)?;
         let describe = |step: &ViewStep| match &step.kind {
+            StepKind::Join { name, form: JoinForm::Elements { .. } } => format!("add {name} to the elements"),
             StepKind::Join { name, .. } => format!("join {name}"),
+            StepKind::Totals { name } => format!("add up the matches of {name}"),
             StepKind::DistinctValues => "collect distinct values".to_owned(),
             StepKind::Groups { .. } => "add up groups".to_owned(),
             StepKind::Visible => "store the rows".to_owned(),

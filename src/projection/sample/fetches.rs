@@ -1,13 +1,14 @@
 //! Adds the fetched fields to the first rows of a sample, as a read of the view does.
 
 use bytes::Bytes;
-use trivet_base::types::Result;
+use trivet_base::types::{Edition, Result};
 
 use super::SampleRead;
 use super::findings::MatchFindings;
 use super::joins::SampledDocument;
 use crate::definition::Definition;
 use crate::document::Document;
+use crate::elements::read_counter;
 use crate::fetch::{FetchPage, Fetcher};
 use crate::related::{Fetch, Join};
 
@@ -21,17 +22,25 @@ pub struct FetchSample {
     /// The rows that each begun fetch has found.
     found: Vec<Vec<SampledDocument>>,
     bytes_left: usize,
+    reads_counters: bool,
 }
 
 impl FetchSample {
     /// Starts without rows. The fetched rows may take `bytes_max` bytes together.
-    pub fn compile(definition: &Definition, bytes_max: usize) -> Result<FetchSample> {
+    pub fn compile(definition: &Definition, edition: Edition, bytes_max: usize) -> Result<FetchSample> {
         let mut findings = Vec::new();
         for source in &definition.sources {
             list_fetches(&source.joins, &source.fetches, "", &mut findings)?;
         }
-        let fetcher = Fetcher::compile(definition)?;
-        Ok(FetchSample { fetcher, findings, stored_rows: Vec::new(), found: Vec::new(), bytes_left: bytes_max })
+        let fetcher = Fetcher::compile(definition, edition)?;
+        Ok(FetchSample {
+            fetcher,
+            findings,
+            stored_rows: Vec::new(),
+            found: Vec::new(),
+            bytes_left: bytes_max,
+            reads_counters: edition.combines_steps(),
+        })
     }
 
     /// A page of these rows after all begun fetches. A page borrows the fetcher, so the sample cannot keep one.
@@ -62,6 +71,7 @@ impl FetchSample {
     /// Takes a fetched row, unless it exceeds the memory.
     pub fn add_row(&mut self, key: &[u8], value: &[u8]) -> bool {
         let Some((found, findings)) = self.found.iter_mut().zip(&mut self.findings).next_back() else { return false };
+        let value = &*read_counter(value, self.reads_counters);
         let Ok(document) = Document::parse(value) else { return true };
         let row = SampledDocument::copy(key, value);
         let Some(bytes_left) = self.bytes_left.checked_sub(row.bytes()) else { return false };

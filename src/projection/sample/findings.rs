@@ -6,10 +6,10 @@ use trivet_base::text::count;
 use trivet_base::types::Result;
 
 use crate::census::Census;
-use crate::document::Document;
+use crate::document::{Document, collect_values};
 use crate::elements::path_inside;
-use crate::filter::Filter;
 use crate::related::{Fetch, Join, KEY_FIELD, our_fields};
+use crate::source_expressions::SourceExpressions;
 
 /// What one join or fetch has found for a sample.
 #[derive(Clone, Debug, Default, serde::Serialize)]
@@ -43,7 +43,7 @@ impl MatchFindings {
         let mut named: BTreeSet<String> = join.paths().chain(our_fields(&join.joins)).cloned().collect();
         named.extend(join.include.iter().flatten().cloned());
         if let Some(filter) = &join.filter {
-            named.extend(Filter::fields(filter, None)?);
+            named.extend(SourceExpressions::of_condition(filter)?.iter().flat_map(|it| it.expected_fields(None)));
         }
 
         let mut findings = MatchFindings::new(name, &join.table, named, &join.fetches)?;
@@ -71,7 +71,13 @@ impl MatchFindings {
     pub(super) fn examine(&mut self, value: &[u8], document: &Document<'_>) {
         self.fields.documents += 1;
         self.fields.remember_names(value, None);
-        self.fields.lacking.retain(|path| document.raw(path).is_none());
+
+        let is_in_list = |path: &str| {
+            let mut values = Vec::new();
+            collect_values(std::str::from_utf8(value).unwrap_or_default(), path, &mut values);
+            !values.is_empty()
+        };
+        self.fields.lacking.retain(|path| document.raw(path).is_none() && !(path.contains('.') && is_in_list(path)));
     }
 
     /// Whether the join or fetch is known to find nothing. A fetch without keys finds nothing too.
@@ -105,6 +111,7 @@ impl MatchFindings {
             let (sought, setting) = if self.is_fetch { ("key", "`key`") } else { ("document", "`on` and `where`") };
             warnings.push(format!("{name} finds no row of {table} for any sampled {sought}: check its {setting}"));
         }
+        warnings.extend(fields.remarks.iter().map(|remark| format!("{name}: {remark}")));
         warnings
     }
 }

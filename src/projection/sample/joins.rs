@@ -8,12 +8,14 @@ use trivet_base::types::Result;
 
 use super::findings::MatchFindings;
 use super::{SampleLimits, SampleRead};
-use crate::document::{Document, without_mark};
-use crate::elements::{ELEMENTS_MAX, path_inside};
-use crate::join_side::value_in_pair;
-use crate::projector::Projector;
+use crate::contribution::Findings;
+use crate::document::Document;
+use crate::elements::{ELEMENTS_MAX, path_inside, read_counter};
+use crate::join_advice::{FetchAdvice, JoinUses};
+use crate::join_side::{JoinSide, SideRole};
+use crate::join_values::their_text;
 use crate::related::{Join, KEY_FIELD};
-use crate::steps::{Matches, ViewStep};
+use crate::steps::{JoinForm, Matches, StepKind, ViewStep};
 
 /// Rows that a join reads for their fields, if no document needs a match.
 const EXAMINED_ROWS: u64 = 1_000;
@@ -55,13 +57,49 @@ enum JoinPhase {
     Done,
 }
 
+/// One step of a join, which runs in memory.
+struct SampledStep {
+    step: ViewStep,
+    no_matches: Matches,
+}
+
+impl SampledStep {
+    fn next_of(name: &str, steps: &mut std::slice::Iter<'_, ViewStep>) -> SampledStep {
+        let step = steps.next().expect("each join has its steps").clone();
+        let form = if let StepKind::Join { form, .. } = &step.kind { form } else { &JoinForm::One };
+        SampledStep { no_matches: Matches::new(name, form), step }
+    }
+
+    fn side(&self, input: usize) -> &JoinSide {
+        self.step.projector.join_side(input).expect("the plan of a sample has only joins before the sources")
+    }
+
+    /// The tag, the rest of the key and the value of each row that the step stores for a document of one input.
+    fn rows(&self, input: usize, key: &[u8], value: &[u8]) -> Vec<(Bytes, Bytes, Bytes)> {
+        let parts = self.side(input).contributions(key, value, &mut Findings::default());
+        parts.into_iter().filter_map(|mut part| part.rows.pop().map(|(rest, value)| (part.tag, rest, value))).collect()
+    }
+
+    /// A document with the results of its elements, which are given with their keys.
+    fn join_results(&self, document: &SampledDocument, results: &[(Bytes, Bytes)]) -> Option<Bytes> {
+        let mut matches = self.no_matches.clone();
+        results.iter().flat_map(|(key, result)| self.rows(1, key, result)).for_each(|(.., row)| matches.add(&row));
+        self.rows(0, &document.key, &document.value).pop().map(|(.., stored)| matches.join(&stored))
+    }
+}
+
 /// Collects the candidates of one join, lets its inner joins complete them, and then adds them to the documents.
 pub struct JoinSample {
     name: String,
     join: Join,
     /// The pairs of `on` whose field of the joined table is stored, and does not come from an inner join.
     stored_pairs: Vec<(String, String)>,
-    projector: Projector,
+    step: SampledStep,
+    /// For a join of the elements of a list: the step that brings their results back to the document.
+    step_of_list: Option<SampledStep>,
+    /// Whether the view has no limit on the matches, although the sample has.
+    is_unlimited: bool,
+    advice: Option<FetchAdvice>,
     inner: Vec<JoinSample>,
     limits: SampleLimits,
     phase: JoinPhase,
@@ -83,12 +121,17 @@ impl JoinSample {
         for (name, join) in joins {
             let inner = JoinSample::compile_all(&join.joins, &format!("{place}join.{name}."), steps, limits)?;
             let is_stored = |path: &str| inner.iter().all(|inner| path_inside(&inner.name, path).is_none());
+            let step = SampledStep::next_of(name, steps);
+            let step_of_list = (step.side(0).role == SideRole::Elements).then(|| SampledStep::next_of(name, steps));
 
             all.push(JoinSample {
                 name: name.clone(),
                 join: join.clone(),
                 stored_pairs: join.on.iter().filter(|(theirs, _)| is_stored(theirs)).cloned().collect(),
-                projector: steps.next().expect("each join has a step").projector.clone(),
+                step,
+                step_of_list,
+                is_unlimited: false,
+                advice: None,
                 inner,
                 limits,
                 phase: JoinPhase::Waiting,
@@ -100,6 +143,19 @@ impl JoinSample {
         Ok(all)
     }
 
+    /// The name of the join's field.
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// Tells the join, whose field lies below the path `outer`, and its inner ones how the view uses them.
+    pub fn set_uses(&mut self, outer: &str, uses: &JoinUses<'_>, is_unlimited: bool) {
+        let path = format!("{outer}{}", self.name);
+        self.is_unlimited = is_unlimited;
+        self.advice = uses.fetch_advice(&path, &self.join);
+        self.inner.iter_mut().for_each(|inner| inner.set_uses(&format!("{path}."), uses, false));
+    }
+
     /// Continues to join these documents. Returns the read that the join needs, or `None` once it has joined them.
     pub fn advance(
         &mut self,
@@ -108,7 +164,7 @@ impl JoinSample {
     ) -> Option<SampleRead> {
         match self.phase {
             JoinPhase::Waiting | JoinPhase::Reading => {
-                let wanted = documents.iter().filter_map(|document| self.our_values(document));
+                let wanted = documents.iter().flat_map(|document| self.our_values(document));
                 self.candidates = wanted.map(|values| (values, Vec::new())).collect();
                 self.phase = JoinPhase::Reading;
                 Some(self.read())
@@ -150,15 +206,21 @@ impl JoinSample {
         if self.findings.fields.documents >= rows_max {
             return false;
         }
+        let value = &*read_counter(value, self.step.side(1).reads_counters);
         let document = Document::parse(value).unwrap_or_default();
         self.findings.examine(value, &document);
 
-        let theirs = self.stored_pairs.iter().map(|pair| (pair, &pair.0));
-        let Some(values) = join_values(theirs, key, &document) else { return true };
+        let mut findings = Findings { warnings: Some(BTreeSet::new()), ..Findings::default() };
+        let can_match = !self.inner.is_empty() || self.step.side(1).find_match(key, value, &mut findings).is_some();
+        self.findings.fields.remarks.extend(findings.into_remarks(&self.join.table));
+
+        let theirs = self.stored_pairs.iter().map(|pair| Some(their_text(pair, key, &document)?.into_owned()));
+        let Some(values) = theirs.collect::<Option<JoinValues>>() else { return true };
+        self.advice.iter_mut().zip(values.first()).for_each(|(advice, value)| advice.examine(key, value));
         let Some(candidates) = self.candidates.get_mut(&values) else { return true };
         // One match beyond the limit makes a document bad, so further ones change nothing.
         let has_enough = candidates.len() > if self.join.many { ELEMENTS_MAX } else { 1 };
-        if self.inner.is_empty() && (has_enough || self.projector.tag_of(1, key, value) == Ok(None)) {
+        if !can_match || (has_enough && self.inner.is_empty()) {
             return true;
         }
 
@@ -177,16 +239,13 @@ impl JoinSample {
         self.phase = JoinPhase::Inner { is_complete };
     }
 
-    fn our_values(&self, sampled: &SampledDocument) -> Option<JoinValues> {
-        let document = Document::parse(without_mark(&sampled.value).1).ok()?;
-        join_values(self.stored_pairs.iter().map(|pair| (pair, &pair.1)), &sampled.key, &document)
-    }
-
-    /// The tag, the rest of the key and the value of the row that the step stores for one side.
-    fn stored_row(&self, side: usize, document: &SampledDocument) -> Option<(Bytes, Bytes, Bytes)> {
-        let mut part = self.projector.contributions(side, &document.key, &document.value).ok()?.pop()?;
-        let (rest, value) = part.rows.pop()?;
-        Some((part.tag, rest, value))
+    /// The values of the stored pairs for a document, or for each element of its list.
+    fn our_values(&self, sampled: &SampledDocument) -> Vec<JoinValues> {
+        let stored = |texts: Vec<String>| {
+            let pairs = self.join.on.iter().zip(texts);
+            pairs.filter(|(pair, _)| self.stored_pairs.contains(pair)).map(|(_, text)| text).collect()
+        };
+        self.step.side(0).values_of(&sampled.key, &sampled.value).into_iter().flatten().map(stored).collect()
     }
 
     /// Turns the candidates into the matches of each tag. Also returns the values whose candidates were all whole.
@@ -195,7 +254,7 @@ impl JoinSample {
         let mut whole_values = BTreeSet::new();
         for (values, candidates) in std::mem::take(&mut self.candidates) {
             let in_time = candidates.iter().take_while(|_| !is_late());
-            rows.extend(in_time.filter_map(|candidate| self.stored_row(1, candidate)));
+            rows.extend(in_time.flat_map(|candidate| self.step.rows(1, &candidate.key, &candidate.value)));
             if !is_late() && candidates.iter().all(|candidate| candidate.is_whole) {
                 whole_values.insert(values);
             }
@@ -203,50 +262,60 @@ impl JoinSample {
 
         let mut matches = BTreeMap::new();
         for (tag, _, value) in rows {
-            matches.entry(tag).or_insert_with(|| Matches::new(&self.name, self.join.many)).add(&value);
+            matches.entry(tag).or_insert_with(|| self.step.no_matches.clone()).add(&value);
         }
         (matches, whole_values)
     }
 
     fn add_matches(&mut self, documents: &mut [&mut SampledDocument], is_complete: bool, is_late: &dyn Fn() -> bool) {
         let (matches, whole_values) = self.take_matches(is_late);
-        let no_matches = Matches::new(&self.name, self.join.many);
         let mut added_bytes = 0;
 
         for document in documents {
-            let Some((tag, _, stored)) = self.stored_row(0, document) else { continue };
             let fits = added_bytes <= self.limits.bytes;
-            let found = matches.get(&tag).filter(|_| fits);
-            // Without `many`, the sample assumes that the unread rows hold no second match.
-            let is_settled = is_complete || found.is_some_and(|found| !self.join.many || found.is_bad());
             let values = self.our_values(document);
-            let has_all = values.as_ref().is_none_or(|values| fits && is_settled && whole_values.contains(values));
+            let mut has_all = values.is_empty() || (fits && values.iter().all(|values| whole_values.contains(values)));
+            let mut is_matched = false;
+
+            let mut findings = Findings::default();
+            self.step.side(0).contributions(&document.key, &document.value, &mut findings);
+            self.findings.fields.remarks.extend(findings.flaw);
+
+            let mut results = Vec::new();
+            for (tag, rest, stored) in self.step.rows(0, &document.key, &document.value) {
+                let found = matches.get(&tag).filter(|_| fits);
+                // Without `many`, the sample assumes that the unread rows hold no second match.
+                let is_settled = is_complete || found.is_some_and(|found| !self.join.many || found.is_bad());
+                let exceeds_sample = self.is_unlimited && found.is_some_and(Matches::is_bad);
+                has_all &= values.is_empty() || (is_settled && !exceeds_sample);
+                is_matched |= found.is_some();
+
+                let joined = found.unwrap_or(&self.step.no_matches).join(&stored);
+                added_bytes += joined.len() - stored.len();
+                results.push((rest.slice(1..), joined));
+            }
 
             // A missing join value proves nothing if an earlier join, which may supply it, is incomplete.
-            match (has_all && (values.is_some() || document.is_whole), found) {
+            match (has_all && (!values.is_empty() || document.is_whole), is_matched) {
                 (false, _) => self.findings.unknown += 1,
-                (true, Some(_)) => self.findings.matched += 1,
-                (true, None) => self.findings.unmatched += 1,
+                (true, true) => self.findings.matched += 1,
+                (true, false) => self.findings.unmatched += 1,
             }
             document.is_whole &= has_all;
-            document.value = found.unwrap_or(&no_matches).join(&stored);
-            added_bytes += document.value.len() - stored.len();
+            let joined = match &self.step_of_list {
+                Some(step) => step.join_results(document, &results),
+                None => results.pop().map(|(_, joined)| joined),
+            };
+            document.value = joined.unwrap_or_default();
         }
     }
 
     /// Appends the findings of this join and the inner ones, each with the path of its field below `outer`.
-    pub fn report(self, outer: &str, all: &mut Vec<(String, MatchFindings)>) {
+    pub fn report(mut self, outer: &str, all: &mut Vec<(String, MatchFindings)>) {
         let path = format!("{outer}{}.", self.name);
+        let advice = self.advice.filter(|_| self.findings.matched > 0);
+        self.findings.fields.remarks.extend(advice.and_then(FetchAdvice::warning));
         all.push((path.clone(), self.findings));
         self.inner.into_iter().for_each(|inner| inner.report(&path, all));
     }
-}
-
-/// `None` if one of the fields can match nothing.
-fn join_values<'a>(
-    paths: impl Iterator<Item = (&'a (String, String), &'a String)>,
-    key: &[u8],
-    document: &Document<'_>,
-) -> Option<JoinValues> {
-    paths.map(|(pair, path)| Some(value_in_pair(pair, path, key, document).ok()??.into_owned())).collect()
 }

@@ -12,8 +12,10 @@ use super::{SampleLimits, SampleRead, Sampler};
 use crate::census::{Census, Surveyor};
 use crate::contribution::Contribution;
 use crate::definition::{Definition, Kind};
+use crate::join_advice::JoinUses;
 use crate::projector::Projector;
-use crate::steps::{MemoryView, ViewPlan};
+use crate::source_expressions::SourceExpressions;
+use crate::steps::{MemoryView, ViewPlan, only_feeds_for_each};
 use crate::warnings::SharedTagSearch;
 
 /// Number of visible rows that a sample shows.
@@ -76,18 +78,27 @@ impl Definition {
     /// Whether a row of a source alone does not show what readers get, so that only a [`ViewSample`] can try the view.
     #[doc(hidden)]
     pub fn needs_view_sample(&self) -> bool {
-        self.has_steps() || self.has_fetches()
+        self.has_steps() || self.has_fetches() || self.has_formulas()
     }
 }
 
 impl ViewSample {
     /// Starts without rows. The first read is a scan of the first source.
     pub fn compile(definition: &Definition, edition: Edition, limits: SampleLimits) -> Result<ViewSample> {
-        let plan = ViewPlan::compile(definition, edition)?;
+        let plan = ViewPlan::with_lists(definition, edition, true)?;
+        let grouped = definition.without_formulas(edition)?;
         let mut steps = plan.steps.iter();
         let mut open = VecDeque::new();
         for source in &definition.sources {
-            let joins = JoinSample::compile_all(&source.joins, "", &mut steps, limits)?;
+            let mut joins = JoinSample::compile_all(&source.joins, "", &mut steps, limits)?;
+            let expressions = SourceExpressions::compile(&grouped, source)?;
+            let uses = JoinUses::of(&grouped, source, &expressions);
+            let feeds_for_each = only_feeds_for_each(&grouped, source, &expressions);
+            for join in &mut joins {
+                let is_added_up = expressions.summands_of(join.name()).is_some();
+                let is_unlimited = is_added_up || (feeds_for_each && source.for_each.as_deref() == Some(join.name()));
+                join.set_uses("", &uses, is_unlimited && edition.combines_steps());
+            }
             open.push_back(OpenSource { joins, ..OpenSource::default() });
         }
 
@@ -99,7 +110,7 @@ impl ViewSample {
             open,
             examined: Vec::new(),
             joins: Vec::new(),
-            fetches: FetchSample::compile(definition, limits.bytes)?,
+            fetches: FetchSample::compile(definition, edition, limits.bytes)?,
             read: definition.sources.first().map(|source| SampleRead::scan(&source.table)),
             is_complete: true,
         })
@@ -220,13 +231,8 @@ impl ViewSample {
 
     /// Runs the steps after the joins. Returns the first rows, and some of the others.
     fn stored_rows(&mut self) -> Result<Vec<(Bytes, Bytes)>> {
-        let mut after_joins = self.definition.clone();
-        for source in &mut after_joins.sources {
-            source.joins.clear();
-            source.fetches.clear();
-        }
-        let tables = self.examined.iter_mut().map(|source| std::mem::take(&mut source.accepted)).collect();
-        let rows = MemoryView::compute(&after_joins, self.edition, tables)?.stored_rows();
+        let joined = self.examined.iter_mut().map(|source| std::mem::take(&mut source.accepted)).collect();
+        let rows = MemoryView::after_joins(&self.definition, self.edition, joined)?.stored_rows();
 
         let spread = rows.iter().skip(FIRST_ROWS).step_by(1 + rows.len() / SPREAD_ROWS_MAX);
         Ok(rows.iter().take(FIRST_ROWS).chain(spread).cloned().collect())

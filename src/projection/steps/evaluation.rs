@@ -6,8 +6,9 @@ use bytes::Bytes;
 use trivet_base::keyspace::Layout;
 use trivet_base::types::{Edition, Partitioning, Result, RowPair, RowPairs, TableId};
 
-use super::plan::{StepInput, ViewPlan};
+use super::plan::ViewPlan;
 use super::reader::{InputReader, Snapshots};
+use super::step::{StepInput, StepKind};
 use crate::apply::apply;
 use crate::definition::Definition;
 use crate::fetch::{Fetcher, row_too_large};
@@ -38,9 +39,28 @@ impl MemoryView {
         edition: Edition,
         tables: Vec<BTreeMap<Bytes, Bytes>>,
     ) -> Result<MemoryView> {
-        let plan = ViewPlan::compile(definition, edition)?;
+        MemoryView::of_plan(ViewPlan::compile(definition, edition)?, definition, edition, tables)
+    }
+
+    /// Runs only the steps after the joins. `joined` has the documents of each source, with their matches.
+    pub(crate) fn after_joins(definition: &Definition, edition: Edition, joined: Vec<Table>) -> Result<MemoryView> {
+        let mut plan = ViewPlan::with_lists(definition, edition, true)?;
+        let sources = plan.steps[plan.main].inputs[..definition.sources.len()].to_vec();
+        for step in &mut plan.steps {
+            if matches!(step.kind, StepKind::Join { .. }) {
+                step.inputs.clear();
+            }
+            // The tables of the sources come first.
+            for input in &mut step.inputs {
+                *input = sources.iter().position(|known| known == input).map_or(*input, StepInput::Table);
+            }
+        }
+        MemoryView::of_plan(plan, definition, edition, joined)
+    }
+
+    fn of_plan(plan: ViewPlan, definition: &Definition, edition: Edition, tables: Vec<Table>) -> Result<MemoryView> {
         let mut view =
-            MemoryView { plan, fetcher: Fetcher::compile(definition)?, tables, stored: MemoryRows::default() };
+            MemoryView { plan, fetcher: Fetcher::compile(definition, edition)?, tables, stored: MemoryRows::default() };
 
         for input in view.plan.waves().concat() {
             for (key, value) in view.documents(input)? {
@@ -62,7 +82,7 @@ impl MemoryView {
         let mut reader = InputReader::new(&self.plan, input, LAYOUT, LAYOUT.table_range(), snapshots);
         let mut documents = Vec::new();
         while reader.position().is_some() {
-            documents.extend(reader.advance()?.and_then(|document| Some((document.key, document.new?))));
+            documents.extend(reader.advance()?.into_iter().filter_map(|document| Some((document.key, document.new?))));
         }
         Ok(documents)
     }

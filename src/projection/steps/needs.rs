@@ -10,6 +10,7 @@ use crate::elements::path_inside;
 use crate::filter::{Filter, is_calculation};
 use crate::related::{Fetch, Join};
 use crate::source::Source;
+use crate::source_expressions::SourceExpressions;
 
 /// The paths that are read from a document. The empty path means all of it. A path that ends with `..` needs only the
 /// presence of its field.
@@ -17,14 +18,23 @@ use crate::source::Source;
 pub struct NeededPaths(BTreeSet<String>);
 
 impl NeededPaths {
-    /// What a source reads from its joined documents.
-    pub fn of_source(definition: &Definition, source: &Source, edition: Edition) -> Result<NeededPaths> {
+    /// What a source reads from its joined documents. It has compiled `expressions` from the sixth edition on.
+    pub fn of_source(
+        definition: &Definition,
+        source: &Source,
+        edition: Edition,
+        expressions: Option<&SourceExpressions>,
+    ) -> Result<NeededPaths> {
         let named = source.paths().into_iter().chain(definition.aggregated_paths());
         let mut paths: BTreeSet<String> = named.filter(|path| !source.fields.contains_key(path)).collect();
         paths.extend(join_paths(&source.joins));
         paths.extend(source.for_each.iter().map(|list| format!("{list}..")));
-        for (expression, _) in definition.expressions_of(source, edition) {
-            paths.extend(Filter::read_paths(&expression, source.for_each.as_deref())?);
+        if let Some(expressions) = expressions {
+            paths.extend(read_paths(expressions, source.for_each.as_deref(), &source.joins));
+        } else {
+            for (expression, _) in definition.expressions_of(source, edition) {
+                paths.extend(Filter::read_paths(&expression, source.for_each.as_deref())?);
+            }
         }
 
         if definition.kind != Kind::Aggregate && source.include.is_none() {
@@ -35,12 +45,13 @@ impl NeededPaths {
 
     /// What is read from the field with this name.
     pub fn inside(&self, name: &str) -> NeededPaths {
-        let inner = self.0.iter().filter_map(|path| if path.is_empty() { Some("") } else { path_inside(name, path) });
+        let covers = |path: &str| path.is_empty() || path_inside(path, name).is_some();
+        let inner = self.0.iter().filter_map(|path| if covers(path) { Some("") } else { path_inside(name, path) });
         NeededPaths(inner.map(str::to_owned).collect())
     }
 
     /// Takes what is read from the matches of a join, and adds what the join itself reads from them.
-    pub fn with_join(mut self, name: &str, join: &Join) -> Result<NeededPaths> {
+    pub fn with_join(mut self, name: &str, join: &Join, edition: Edition) -> Result<NeededPaths> {
         if let Some(include) = &join.include {
             self.check_unfetched(&join.fetches, &[])?;
             let overlaps =
@@ -55,9 +66,13 @@ impl NeededPaths {
         }
 
         self.0.extend(join.paths().cloned().chain(join_paths(&join.joins)));
-        if let Some(filter) = &join.filter {
-            self.0.extend(Filter::read_paths(filter, None)?);
-        }
+        self.0.extend(match &join.filter {
+            Some(text) if edition.has_sql_nulls() => {
+                read_paths(&SourceExpressions::of_condition(text)?, None, &join.joins)
+            }
+            Some(text) => Filter::read_paths(text, None)?,
+            None => BTreeSet::new(),
+        });
         self.check_unfetched(&join.fetches, join.include.as_deref().unwrap_or_default())?;
         Ok(self)
     }
@@ -83,6 +98,23 @@ impl NeededPaths {
         let first_name = |path: &String| path.split('.').next().unwrap_or_default().to_owned();
         (!self.0.contains("")).then(|| self.0.iter().map(first_name).collect())
     }
+}
+
+/// The paths that expressions read from a document with these joins.
+fn read_paths(expressions: &SourceExpressions, for_each: Option<&str>, joins: &[(String, Join)]) -> BTreeSet<String> {
+    let lists = lists_in(joins);
+    expressions.iter().flat_map(|expression| expression.read_paths(for_each, &lists)).collect()
+}
+
+/// The paths that these joins show to be lists.
+fn lists_in(joins: &[(String, Join)]) -> Vec<String> {
+    let mut lists = Vec::new();
+    for (name, join) in joins {
+        lists.extend(join.many.then(|| name.clone()));
+        lists.extend(name.rsplit_once('.').map(|(list, _)| list.to_owned()));
+        lists.extend(lists_in(&join.joins).into_iter().map(|inner| format!("{name}.{inner}")));
+    }
+    lists
 }
 
 /// The fields by which joins find their matches. A join that replaces such a field needs nothing of its matches for that.

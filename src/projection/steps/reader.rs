@@ -2,6 +2,10 @@
 //!
 //! Each document belongs to one stored row. So the documents of a key range are the same wherever a reader begins or
 //! ends, also among the many documents that one changed match affects.
+//!
+//! A change must lie before all documents that it affects, because the reader of an earlier range cannot know of it.
+//! `pieces` belong to the rows of matches, and also change with the documents behind these rows. So a fan-out reads the
+//! matches a second time, under keys behind the documents that no stored row has.
 
 use std::collections::VecDeque;
 
@@ -10,14 +14,18 @@ use trivet_base::keyspace::{Layout, prefix_end};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Result, RowPair, RowPairs};
 
-use super::matches::Matches;
-use super::plan::{StepInput, StepKind, ViewPlan};
+use super::matches::{JoinForm, Matches};
+use super::pieces::{PieceOwners, pieces_of};
+use super::plan::ViewPlan;
+use super::step::{StepInput, StepKind};
 use crate::document::push_text;
 use crate::join_side::{DOCUMENT, MATCH};
 use crate::key::{has_hidden_tag, step_prefix, values_of_tag};
 
 /// The bytes of an encoded key of a view before its tag: the table, the slot and a brace. Tags need no escaping.
 const TAG_OFFSET: usize = 7;
+/// The byte after the tag of a match that a fan-out reads a second time.
+const MATCH_AGAIN: u8 = b'm';
 
 /// An old and a new snapshot of some rows. All keys are encoded, and each call does a bounded amount of work.
 pub trait Snapshots {
@@ -39,7 +47,7 @@ pub struct InputReader<S> {
     step: Option<(StepKind, String)>,
     changed: RowQueue,
     join_value: Option<JoinValue>,
-    /// All documents of a join value whose matches have changed.
+    /// All documents of a join value whose matches have changed, and all its matches if their pieces have changed.
     fan_out: Option<RowQueue>,
     has_begun: bool,
 }
@@ -80,8 +88,59 @@ impl RowQueue {
 struct JoinValue {
     /// The beginning of the encoded keys with this tag.
     tagged: Bytes,
-    old: Matches,
-    new: Matches,
+    old: JoinedRows,
+    new: JoinedRows,
+}
+
+/// The side of a join value that the reader holds in memory, as one snapshot has it.
+#[derive(PartialEq, Eq)]
+enum JoinedRows {
+    Matches(Matches),
+    /// The matches fit into no list, so they give pieces.
+    Documents(PieceOwners),
+}
+
+impl JoinedRows {
+    fn join(&self, document: Option<Bytes>) -> Option<Bytes> {
+        if let JoinedRows::Matches(matches) = self { Some(matches.join(&document?)) } else { None }
+    }
+
+    fn piece_owners(&self) -> Option<&PieceOwners> {
+        if let JoinedRows::Documents(owners) = self { Some(owners) } else { None }
+    }
+}
+
+impl JoinValue {
+    fn has_pieces(&self) -> bool {
+        self.old.piece_owners().or(self.new.piece_owners()).is_some()
+    }
+
+    /// The first key of one side.
+    fn first_key(&self, side: u8) -> Bytes {
+        [&self.tagged[..], &[side]].concat().into()
+    }
+
+    /// The first rows of `[start, end)` for a fan-out: the documents, and then the matches again if they have pieces.
+    fn fan_out_rows(&self, snapshots: &impl Snapshots, start: &Bytes, end: &Bytes) -> Result<RowPairs> {
+        let again = self.first_key(MATCH_AGAIN);
+        if !self.has_pieces() || *end <= again {
+            return snapshots.rows(start, end);
+        }
+        if *start < again {
+            let batch = snapshots.rows(start, &again)?;
+            return Ok(RowPairs { next: batch.next.or(Some(again)), rows: batch.rows });
+        }
+
+        let moved = |key: &[u8], from: u8, to: u8| {
+            let rest = key.strip_prefix(&self.first_key(from)[..])?;
+            Some(Bytes::from([&self.first_key(to)[..], rest].concat()))
+        };
+        let stored = |key: &Bytes| moved(key, MATCH_AGAIN, MATCH).unwrap_or_else(|| self.first_key(DOCUMENT));
+        let batch = snapshots.rows(&stored(start), &stored(end))?;
+        let rows =
+            batch.rows.into_iter().filter_map(|row| Some(RowPair { key: moved(&row.key, MATCH, MATCH_AGAIN)?, ..row }));
+        Ok(RowPairs { rows: rows.collect(), next: batch.next.and_then(|next| moved(&next, MATCH, MATCH_AGAIN)) })
+    }
 }
 
 impl<S: Snapshots> InputReader<S> {
@@ -105,19 +164,21 @@ impl<S: Snapshots> InputReader<S> {
         self.fan_out.as_ref().and_then(RowQueue::position).or(self.changed.position())
     }
 
-    /// Moves the [position](Self::position) forward. Returns a changed document with its key, if it has passed one.
-    pub fn advance(&mut self) -> Result<Option<RowPair>> {
+    /// Moves the [position](Self::position) forward. Returns the changed documents of the row that it has passed.
+    pub fn advance(&mut self) -> Result<Vec<RowPair>> {
         // The range may begin after a changed match, among the documents that it affects.
         if !std::mem::replace(&mut self.has_begun, true) && !planted::is(Bug::CutDuringFanOut) {
             self.enter_tag(&self.changed.unloaded.clone())?;
         }
 
-        let row = match self.fan_out.as_mut().filter(|rows| rows.position().is_some()) {
-            Some(fan_out) => fan_out.pop(|start, end| self.snapshots.rows(start, end))?,
+        let fan_out = self.fan_out.as_mut().filter(|rows| rows.position().is_some());
+        let row = match fan_out.zip(self.join_value.as_ref()) {
+            Some((fan_out, value)) => fan_out.pop(|start, end| value.fan_out_rows(&self.snapshots, start, end))?,
             None => self.next_changed_row()?,
         };
-        let document = row.map(|row| self.document_of(row)).transpose()?.flatten();
-        Ok(document.filter(|document| document.old != document.new))
+        let mut documents = row.map(|row| self.documents_of(row)).transpose()?.unwrap_or_default();
+        documents.retain(|document| document.old != document.new);
+        Ok(documents)
     }
 
     fn next_changed_row(&mut self) -> Result<Option<RowPair>> {
@@ -133,15 +194,34 @@ impl<S: Snapshots> InputReader<S> {
 
     /// If a key is the first of a join value: reads the matches, and begins a fan-out if they have changed.
     fn enter_tag(&mut self, key: &Bytes) -> Result<()> {
-        let Some((StepKind::Join { name, many }, prefix)) = &self.step else { return Ok(()) };
+        let Some((StepKind::Join { name, form }, prefix)) = &self.step else { return Ok(()) };
         let Some(tagged) = up_to_tag_end(key).filter(|_| has_prefix(key, prefix)) else { return Ok(()) };
         if self.join_value.as_ref().is_some_and(|known| known.tagged == tagged) {
             return Ok(());
         }
+        let tag_end = prefix_end(&tagged).expect("a tag ends with a brace");
+        let value = self.read_join_value(tagged, &tag_end, name, form)?;
+        let documents = value.first_key(DOCUMENT);
+
+        // While the documents stay the same, a changed match changes only its own pieces.
+        if !value.has_pieces() || value.old != value.new {
+            self.changed.skip_to(&documents);
+        }
+        // Other changes affect all documents of the tag. The fan-out reads them, so `changed` must skip them.
+        if value.old != value.new && (value.has_pieces() || !self.snapshots.begins_empty()) {
+            let end = tag_end.min(self.changed.end.clone());
+            self.changed.skip_to(&end);
+            self.fan_out = Some(RowQueue::new(documents.max(key.clone()), end));
+        }
+        self.join_value = Some(value);
+        Ok(())
+    }
+
+    fn read_join_value(&self, tagged: Bytes, tag_end: &Bytes, name: &str, form: &JoinForm) -> Result<JoinValue> {
         let first_key = |side: u8| Bytes::from([&tagged[..], &[side]].concat());
         let documents = first_key(DOCUMENT);
 
-        let mut old = Matches::new(name, *many);
+        let mut old = Matches::new(name, form);
         let mut new = old.clone();
         let mut unread = Some(first_key(MATCH));
         while let Some(start) = unread {
@@ -152,41 +232,60 @@ impl<S: Snapshots> InputReader<S> {
             unread = batch.next.filter(|_| !is_decided);
         }
 
-        // Changed matches affect all documents of the tag. The fan-out reads them, so `changed` must skip them.
-        self.changed.skip_to(&documents);
-        if old != new && !self.snapshots.begins_empty() {
-            let end = prefix_end(&tagged).expect("a tag ends with a brace").min(self.changed.end.clone());
-            self.changed.skip_to(&end);
-            self.fan_out = Some(RowQueue::new(documents.max(key.clone()), end));
+        let owners =
+            |matches: &Matches| (*form == JoinForm::Unlimited && matches.is_bad()).then(|| PieceOwners::new(name));
+        let mut owners = [owners(&old), owners(&new)];
+        let mut unread = Some(documents);
+        while let Some(start) = unread.filter(|_| owners.iter().flatten().any(|owners| !owners.is_full())) {
+            let batch = self.snapshots.rows(&start, tag_end)?;
+            for row in &batch.rows {
+                let key = self.layout.decode_shared(&row.key)?;
+                let key = key.slice(tag_end_in(&key).map_or(0, |close| close + 2)..);
+                for (owners, stored) in owners.iter_mut().zip([&row.old, &row.new]) {
+                    owners.iter_mut().zip(stored).for_each(|(owners, stored)| owners.add(&key, stored));
+                }
+            }
+            unread = batch.next;
         }
-        self.join_value = Some(JoinValue { tagged, old, new });
-        Ok(())
+
+        let [old_owners, new_owners] = owners;
+        let old = old_owners.map_or(JoinedRows::Matches(old), JoinedRows::Documents);
+        let new = new_owners.map_or(JoinedRows::Matches(new), JoinedRows::Documents);
+        Ok(JoinValue { tagged, old, new })
     }
 
-    /// The document that a stored row gives to later steps. `None` for matches, totals and members.
-    fn document_of(&self, row: RowPair) -> Result<Option<RowPair>> {
+    /// The documents that a stored row gives to later steps. Totals, members, and matches in a list give none.
+    fn documents_of(&self, row: RowPair) -> Result<Vec<RowPair>> {
         let key = self.layout.decode_shared(&row.key)?;
-        let Some((kind, prefix)) = &self.step else { return Ok(Some(RowPair { key, ..row })) };
-        let Some(close) = key.iter().position(|&byte| byte == b'}') else { return Ok(None) };
+        let Some((kind, prefix)) = &self.step else { return Ok(vec![RowPair { key, ..row }]) };
+        let Some(close) = tag_end_in(&key) else { return Ok(Vec::new()) };
         let tag = key.slice(1 + prefix.len()..close);
 
         Ok(match (kind, key.get(close + 1)) {
-            (StepKind::Join { .. }, Some(&DOCUMENT)) => {
+            (StepKind::Join { .. }, Some(&side)) => {
                 let JoinValue { old, new, .. } = self.join_value.as_ref().expect("the reader has entered the tag");
-                let old = if planted::is(Bug::OldChildNewParent) && row.old != row.new { new } else { old };
-                Some(RowPair {
-                    key: key.slice(close + 2..),
-                    old: row.old.map(|document| old.join(&document)),
-                    new: row.new.map(|document| new.join(&document)),
-                })
+                let rest = key.slice(close + 2..);
+                match side {
+                    DOCUMENT => {
+                        let old = if planted::is(Bug::OldChildNewParent) && row.old != row.new { new } else { old };
+                        vec![RowPair { key: rest, old: old.join(row.old), new: new.join(row.new) }]
+                    }
+                    MATCH if old != new => Vec::new(),
+                    _ => pieces_of(&row, &rest, old.piece_owners(), new.piece_owners()),
+                }
             }
-            (StepKind::DistinctValues, None) => Some(RowPair { key: tag, ..row }),
+            (StepKind::DistinctValues | StepKind::Totals { .. }, None) => vec![RowPair { key: tag, ..row }],
             (StepKind::Groups { labels, partition_values }, None) => {
-                Some(labelled(row, &tag, labels, *partition_values))
+                vec![labelled(row, &tag, labels, *partition_values)]
             }
-            _ => None,
+            _ => Vec::new(),
         })
     }
+}
+
+/// The position of the brace that ends the tag of a key.
+fn tag_end_in(key: &[u8]) -> Option<usize> {
+    key.iter().position(|&byte| byte == b'}')
 }
 
 /// Adds the values in the tag of a group to its aggregates. Its key is the list of its `group_by` values.

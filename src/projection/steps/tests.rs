@@ -1,5 +1,7 @@
 //! Compares views with steps with answers that were worked out separately, and rounds with a fresh evaluation.
 
+mod combined;
+
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
@@ -49,7 +51,9 @@ fn table(rows: &[Value]) -> Table {
 }
 
 fn evaluate(definition: &str, tables: Vec<Table>) -> MemoryView {
-    MemoryView::compute(&Definition::parse(definition).unwrap(), Edition::NEWEST, tables).unwrap()
+    let definition = Definition::parse(definition).unwrap().for_edition(Edition::NEWEST).unwrap();
+    definition.check_functions(Edition::NEWEST).unwrap();
+    MemoryView::compute(&definition, Edition::NEWEST, tables).unwrap()
 }
 
 fn values(view: &MemoryView) -> Value {
@@ -79,7 +83,7 @@ fn an_order_is_bad_instead_of_partial() {
     let long_key = Table::from([(vec![b'k'; 4_000].into(), r#"{"order":1}"#.into())]);
     for (lines, why) in [
         (table(&vec![json!({"order": 1}); 1_001]), "join.lines has more than 1000 matches"),
-        (table(&[json!({"order": 1}), json!({"order": 1, "n": []})]), "a match of join.lines is bad: the field n"),
+        (table(&[json!({"order": 1, "n": "x".repeat(600)})]), "a match of join.lines is bad: its values in order_by"),
         (table(&vec![json!({"order": 1, "text": "x".repeat(600_000)}); 2]), "more than 1 MiB"),
         (long_key, "its key has more than"),
     ] {
@@ -168,8 +172,7 @@ fn definitions_that_cannot_work_are_refused() {
         (format!("{ORDERS}include = [\"lines.n\"]"), "leads into the list lines"),
         (format!("{NESTED}order_by = [\"parent.n\"]"), "add n to include of join.parent"),
         (format!("on_bad_document = \"stop\"{ORDERS}"), "whole transactions"),
-        (format!("{ORDERS}{fetch}\nfor_each = \"user\""), "needs one element"),
-        (format!("{ORDERS}for_each = \"id\""), "joins come before for_each"),
+        (format!("{ORDERS}join.'tags.p' = {{ table = 't', on = {{ id = 'id' }} }}"), "a path like tags.FIELD"),
         (ORDERS.replace("] }", "], include = ['n'] }\nwhere = 'doc.lines.all(l, has(l.x))'"), "add x to include"),
         (BEST_SELLERS.replace("-pieces", "n"), "the rows hold product, lines"),
     ] {
@@ -222,7 +225,7 @@ fn run_round(plan: &ViewPlan, stored: &mut MemoryRows, old: &[Table], new: &[Tab
         let mut next = Some(LAYOUT.table_range().0);
         while let Some(start) = next {
             let mut reader = InputReader::new(plan, input, LAYOUT, (start, LAYOUT.table_range().1), snapshots.clone());
-            let documents = (0..page_steps).filter_map(|_| reader.advance().unwrap());
+            let documents = (0..page_steps).flat_map(|_| reader.advance().unwrap());
             pages.push(ViewPlan::fold(documents.flat_map(|document| plan.effects(input, &document).effects).collect()));
             next = reader.position().cloned();
         }

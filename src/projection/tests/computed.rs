@@ -13,19 +13,19 @@ use crate::time_zone::ZoneOffsets;
 use crate::{Census, Definition, Preview, Projector, coalesce};
 
 /// The JSON of an expression for a document, or why the definition is refused or the document is bad.
-fn computed(expression: &str, document: &str) -> Result<String, String> {
+fn computed(expression: &str, document: &str, edition: Edition) -> Result<String, String> {
     let rest = format!("fields.x = {expression:?}\nfields.k = 'key'\npartition_by = 'k'\ninclude = ['x']");
-    let parts = created("rekeyed", &rest)?.contributions(0, b"k", document.as_bytes())?;
+    let parts = created("rekeyed", &rest, edition)?.contributions(0, b"k", document.as_bytes())?;
     let row = String::from_utf8_lossy(&parts[0].rows[0].1).into_owned();
     Ok(row[r#"{"x":"#.len()..row.len() - 1].to_owned())
 }
 
 /// Checks and compiles a definition, as a node does.
-fn created(kind: &str, rest: &str) -> Result<Projector, String> {
+fn created(kind: &str, rest: &str, edition: Edition) -> Result<Projector, String> {
     let compiled = Definition::parse(&text(kind, rest)).and_then(|read| {
-        read.check_functions(Edition::NEWEST)?;
-        read.check_literals(Edition::NEWEST)?;
-        Projector::compile(&read.with_time_zones(Edition::NEWEST)?, Edition::NEWEST)
+        read.check_functions(edition)?;
+        read.check_literals(edition)?;
+        Projector::compile(&read.for_edition(edition)?, edition)
     });
     compiled.map_err(|error| error.message)
 }
@@ -67,12 +67,14 @@ fn computed_fields_keep_all_digits() {
         ("date('2010-12-01 02:26:00', 'America/New_York')", r#""2010-11-30""#),
         ("date('2010-12-01', 'America/New_York')", r#""2010-12-01""#),
     ] {
-        assert_eq!(computed(expression, VALUES).as_deref(), Ok(expected), "{expression}");
+        for edition in [Edition::Fifth, Edition::NEWEST] {
+            assert_eq!(computed(expression, VALUES, edition).as_deref(), Ok(expected), "{expression} in {edition:?}");
+        }
     }
 }
 
 #[test]
-fn an_expression_without_an_exact_result_names_its_cause() {
+fn in_the_fifth_edition_an_expression_without_an_exact_result_names_its_cause() {
     for (expression, says) in [
         ("doc.s * 2", "`fields.x` calculates with a value that is not a number"),
         ("doc.gone * 2", "the field gone, which `fields.x` needs, is missing"),
@@ -90,14 +92,14 @@ fn an_expression_without_an_exact_result_names_its_cause() {
         ("date(0, 'Europe/Bonn')", "no time zone 'Europe/Bonn'"),
         ("item.n", "only a source with for_each"),
     ] {
-        let why = computed(expression, VALUES).expect_err(expression);
+        let why = computed(expression, VALUES, Edition::Fifth).expect_err(expression);
         assert!(why.contains(says), "{expression}: {why}");
     }
 
     let deep = format!("{}{}", "[".repeat(40), "]".repeat(40));
     let long = format!("\"{}\"", "x".repeat(20_000));
     for (value, says) in [("1e999", "too large"), (&deep, "too deeply"), (&long, "more than 16384 bytes")] {
-        assert!(computed("doc.a", &format!(r#"{{"a":{value}}}"#)).expect_err(says).contains(says));
+        assert!(computed("doc.a", &format!(r#"{{"a":{value}}}"#), Edition::Fifth).expect_err(says).contains(says));
     }
 }
 
@@ -108,15 +110,33 @@ fn ambiguous_computed_fields_are_refused() {
         ("rekeyed", "fields.'a.b' = '1'", "letters, digits and _"),
         ("rekeyed", "fields.x = 1", "an expression in quotes"),
         ("rekeyed", &many, "at most 32"),
-        ("rekeyed", "where = 'decimal(doc.a) > 1'", "only `fields` and aggregates"),
         ("rekeyed", "for_each = 'l'\nfields.l = '1'", "hide the list"),
         ("rekeyed", "for_each = 'l'\ndistinct = true\nfields.x = 'item'\norder_by = ['x']", "order_by cannot"),
         ("rekeyed", "for_each = 'l'\ndistinct = true\nfields.x = 'item'\ninclude = ['l', 'x']", "covers already"),
         ("rekeyed", "fields.x = \"date(0, 'CET')\"\n[time_zones]\nCET = '0 5:1 4:2'", "offsets of CET"),
-        ("aggregate", "fields.x = '1'\n[aggregates]\ns = 'sum(x * 2)'", "another entry of fields"),
+        ("rekeyed", "fields = { x = 'y + 1', y = 'x' }", "a value needs itself"),
     ] {
-        let why = created(kind, &format!("partition_by = 'a'\n{rest}")).err().expect(rest);
+        let why = created(kind, &format!("partition_by = 'a'\n{rest}"), Edition::NEWEST).err().expect(rest);
         assert!(why.contains(says), "{rest}: {why}");
+    }
+}
+
+#[test]
+fn the_fifth_edition_refuses_what_only_the_sixth_can_compute() {
+    for (kind, rest, says) in [
+        ("rekeyed", "where = 'decimal(doc.a) > 1'", "only `fields` and aggregates"),
+        ("rekeyed", "where = \"date(doc.at) == ''\"", "`where` calls date"),
+        ("rekeyed", "where = 'doc.l.exists(a, doc.l.exists(b, a == b))'", "square"),
+        ("aggregate", "fields.x = '1'\n[aggregates]\ns = 'sum(x * 2)'", "another entry of fields"),
+        ("aggregate", "[aggregates]\ns = 'count(x)'", "need edition 6"),
+        ("aggregate", "[aggregates]\ns = 'sum(x) / count'", "need edition 6"),
+        ("rekeyed", "for_each = 'l'\njoin.p = { table = 'p', on = { id = 'l.id' } }", "need edition 6"),
+    ] {
+        let rest = format!("partition_by = 'a'\n{rest}");
+        let why = created(kind, &rest, Edition::Fifth).err().expect(&rest);
+        assert!(why.contains(says), "{rest}: {why}");
+        assert!(created(kind, &rest, Edition::Sixth).is_ok(), "{rest}");
+        assert_eq!(definition(kind, &rest).check_level(Level::VIEW_CUTS).is_err(), says == "need edition 6", "{rest}");
     }
 }
 
@@ -162,7 +182,7 @@ fn a_calculation_in_an_aggregate_is_computed_or_reported() {
         ("qty*Stück", "18", false),
         ("doc['Stück']", "3", false),
         ("-qty", "-6", false),
-        ("z > 0 ? 1 : 2", "2", false),
+        ("has(z) && z > 0 ? 1 : 2", "4", false),
         ("km/h", "30", false),
         ("Sum (USD)", "4", false),
         ("2019/20", "5", false),
@@ -294,7 +314,7 @@ fn revenue_by_day_equals_the_naive_model_after_each_change() {
              fields.fee = '1'\n[aggregates]\nrevenue = 'sum(amount)'\nbest = 'max(amount)'\n\
              net = 'sum(round(decimal(items.price) * items.n / 1.19, 2))'\nfees = 'sum(fee)'"
         );
-        created("aggregate", &rest).expect("compiled")
+        created("aggregate", &rest, Edition::NEWEST).expect("compiled")
     });
     let items = prop::collection::vec((prop_oneof![any::<i64>(), 0..99_999_i64], -2..5_i8), 0..4);
     let order = (0..4_i64, 21..26_i64, items).prop_map(|(day, hour, items)| Order { hour: 24 * day + hour, items });
@@ -327,7 +347,7 @@ fn no_operator_or_function_panics_for_an_exact_number() {
         let operators =
             WORDS[7..17].iter().flat_map(|sign| [format!("{one} {sign} doc.f"), format!("doc.f {sign} {one}")]);
         for expression in calls.into_iter().chain(others).chain(operators) {
-            if let Ok(json) = computed(&expression, VALUES) {
+            if let Ok(json) = computed(&expression, VALUES, Edition::NEWEST) {
                 assert!(serde_json::from_str::<serde_json::Value>(&json).is_ok(), "{expression}: {json}");
             }
         }

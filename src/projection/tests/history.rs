@@ -7,6 +7,7 @@ use proptest::prelude::*;
 use trivet_base::types::Edition;
 
 use super::Stored;
+use crate::key::{has_hidden_tag, hidden_prefix};
 use crate::{Definition, Effect, Projector, Recompute, coalesce, hides};
 
 /// Keys whose bytes are special for the order or the encoding of view keys.
@@ -224,8 +225,8 @@ proptest! {
                 prop_assert_eq!(hides(key), key.contains(&1), "{:?}", key);
                 prop_assert!(hides(key) || key.iter().all(u8::is_ascii_graphic), "{:?}", key);
             }
-            let left: Vec<&Bytes> = view.0.keys().filter(|key| text == SORTED && hides(key)).collect();
-            prop_assert!(left.is_empty(), "a re-keyed view has no hidden rows: {:?}", left);
+            let left: Vec<&Bytes> = view.0.keys().filter(|key| text == SORTED && hidden_prefix(key).is_some() && !has_hidden_tag(key)).collect();
+            prop_assert!(left.is_empty(), "a re-keyed view has no members: {:?}", left);
         }
     }
 }

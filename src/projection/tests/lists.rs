@@ -35,7 +35,11 @@ pub fn shown(definition: &Definition, documents: &[(usize, &str, &str)]) -> Vec<
 
 /// The tag of a document, or why it is bad.
 fn tag(rest: &str, key: &[u8], value: &str) -> Result<Option<String>, String> {
-    let projector = Projector::compile(&definition("rekeyed", rest), Edition::NEWEST).expect("compiled");
+    tag_in(Edition::NEWEST, rest, key, value)
+}
+
+fn tag_in(edition: Edition, rest: &str, key: &[u8], value: &str) -> Result<Option<String>, String> {
+    let projector = Projector::compile(&definition("rekeyed", rest), edition).expect("compiled");
     Ok(projector.tag_of(0, key, value.as_bytes())?.map(|tag| String::from_utf8_lossy(&tag).into_owned()))
 }
 
@@ -56,11 +60,11 @@ impl Order {
         json!({"at": self.day * DAY_MS + 7, "fee": self.fee, "paid": self.paid, "items": items}).to_string()
     }
 
-    /// The indexes and quantities of the items in the view, by merchant. Empty if the order is excluded or bad.
+    /// The indexes and quantities of the items in the view, by merchant. An item without one is left out.
     fn by_shop(&self) -> BTreeMap<&'static str, Vec<(usize, Option<i64>)>> {
         let mut shops: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for (index, &(shop, n)) in self.items.iter().enumerate().filter(|(_, (_, n))| self.paid && *n != Some(3)) {
-            let Some(shop) = shop else { return BTreeMap::new() };
+            let Some(shop) = shop else { continue };
             shops.entry(shop).or_default().push((index, n));
         }
         shops
@@ -248,7 +252,10 @@ fn rows_of_elements_and_counters_have_the_documented_keys_and_values() {
 #[test]
 fn expressions_give_tags_or_name_why_they_cannot() {
     let document = r#"{"ms":1772407800000,"at":"2026-03-02T01:30:00+02:00","n":12.50,"s":"äbc","l":[1]}"#;
-    let of = |expression: &str, key: &[u8]| tag(&format!("partition_by = {{ x = \"{expression}\" }}"), key, document);
+    let of_edition = |edition, expression: &str, key: &[u8]| {
+        tag_in(edition, &format!("partition_by = {{ x = \"{expression}\" }}"), key, document)
+    };
+    let of = |expression: &str, key: &[u8]| of_edition(Edition::Fifth, expression, key);
     for (expression, expected) in [
         ("key", "stock%2Fp-7"),
         ("key.split('/')[1]", "p-7"),
@@ -266,6 +273,7 @@ fn expressions_give_tags_or_name_why_they_cannot() {
         ("doc.n > 10 ? 'large' : 'small'", "large"),
     ] {
         assert_eq!(of(expression, b"stock/p-7"), Ok(Some(expected.to_owned())), "{expression}");
+        assert_eq!(of_edition(Edition::NEWEST, expression, b"stock/p-7"), of(expression, b"stock/p-7"), "{expression}");
     }
     for (expression, says) in [
         ("doc.l", "x in `partition_by` is empty, or neither"),
@@ -283,7 +291,10 @@ fn expressions_give_tags_or_name_why_they_cannot() {
         let why = of(expression, b"stock/p-7").expect_err(expression);
         assert!(why.contains(says), "{expression}: {why}");
     }
-    assert!(of("key", b"\xff").is_err_and(|why| why.contains("not UTF-8")));
+    for edition in [Edition::Fifth, Edition::NEWEST] {
+        assert!(of_edition(edition, "key", b"\xff").is_err_and(|why| why.contains("not UTF-8")));
+        assert!(of_edition(edition, "date(doc.s)", b"k").is_err_and(|why| why.contains("calls date")));
+    }
 }
 
 #[test]
@@ -297,11 +308,14 @@ fn a_document_is_bad_if_its_list_or_its_rows_are_too_large() {
         (document(100_000, 0), "the list l has more than 1000 elements"),
         (document(100, 50_000), "more than 4 MiB"),
         (r#"{"l":{"a":1}}"#.to_owned(), "missing or not a list"),
-        ("{}".to_owned(), "missing or not a list"),
-        (r#"{"l":[1,null]}"#.to_owned(), "the field l is missing or empty"),
+        (r#"{"l":[null]}"#.to_owned(), "the field l is missing or empty"),
     ] {
         let why = tag(source, b"o", &value).expect_err(says);
         assert!(why.contains(says), "{why}");
+    }
+    for (value, expected) in [("{}", None), (r#"{"l":null}"#, None), (r#"{"l":[1,null]}"#, Some("1".to_owned()))] {
+        assert_eq!(tag(source, b"o", value), Ok(expected), "{value}");
+        assert!(tag_in(Edition::Fifth, source, b"o", value).is_err(), "{value}");
     }
     assert!(tag(&format!("{source}\ninclude = ['l']"), b"o", &document(100, 50_000)).is_ok());
     assert_eq!(tag(&format!("{source}\nwhere = 'doc.s != \"\"'"), b"o", &document(100_000, 0)), Ok(None));
@@ -321,8 +335,7 @@ fn errors_for_invalid_lists_and_partitions_name_the_cause() {
         ("rekeyed", "partition_by = { '' = 'key' }", "name of an expression"),
         ("rekeyed", "partition_by = { a = 'key +' }", "`partition_by` is not a valid CEL"),
         ("rekeyed", "partition_by = { a = 'day(doc.at)' }", "`partition_by` calls day"),
-        ("rekeyed", "partition_by = { a = \"date(doc.at, '+2')\" }", "date(TIME, '+02:00')"),
-        ("rekeyed", "partition_by = 'a'\nwhere = \"date(doc.at) == ''\"", "`where` calls date"),
+        ("rekeyed", "partition_by = { a = \"date(doc.at, '+2')\" }", "invalid time zone"),
         ("rekeyed", "partition_by = 'a'\nwhere = 'item > 1'", "only a source with for_each"),
         ("rekeyed", "partition_by = 'a'\ndistinct = true", "distinct belongs to"),
         ("rekeyed", "partition_by = 'a'\nfor_each = ''", "for_each names a field"),
@@ -360,14 +373,18 @@ fn only_definitions_that_older_releases_cannot_read_need_the_feature_level() {
 }
 
 #[test]
-fn a_number_that_an_expression_may_have_rounded_gives_no_tag() {
-    let of =
-        |partition: &str, id: &str| tag(&format!("partition_by = {partition}"), b"o", &format!(r#"{{"id":{id}}}"#));
+fn a_tag_has_all_digits_of_its_number_or_the_document_is_bad() {
+    let of_edition = |edition, partition: &str, id: &str| {
+        tag_in(edition, &format!("partition_by = {partition}"), b"o", &format!(r#"{{"id":{id}}}"#))
+    };
+    let of = |partition: &str, id: &str| of_edition(Edition::Fifth, partition, id);
     for partition in ["{ shop = 'doc.id' }", "{ shop = 'string(doc.id)' }"] {
         for id in ["18446744073709551617", "-1e20", "1234567890123456.78", "0.1234567890123456"] {
             let why = of(partition, id).expect_err(id);
             assert!(why.contains("use the plain path"), "{partition}, {id}: {why}");
             assert_eq!(of("'id'", id), Ok(Some(id.to_owned())));
+            let digits = id.replace("e20", &"0".repeat(20));
+            assert_eq!(of_edition(Edition::NEWEST, partition, id), Ok(Some(digits)));
         }
         for id in ["18446744073709551615", "-12.5", "1234567890123.25"] {
             assert_eq!(of(partition, id), Ok(Some(id.to_owned())), "{partition}");
@@ -376,10 +393,10 @@ fn a_number_that_an_expression_may_have_rounded_gives_no_tag() {
 }
 
 #[test]
-fn hints_for_sums_over_lists_and_names_with_dots_name_a_usable_remedy() {
+fn in_the_fifth_edition_hints_for_sums_over_lists_and_names_with_dots_name_a_usable_remedy() {
     let examine = |path: &str| {
         let totals = definition("aggregate", &format!("partition_by = 'u'\n[aggregates]\ntotal = 'sum({path})'"));
-        let mut preview = Preview::compile(&totals, Edition::NEWEST).expect("compiled");
+        let mut preview = Preview::compile(&totals, Edition::Fifth).expect("compiled");
         preview.add(0, b"o", br#"{"u":1,"a.b":3,"items":[{"p":1}]}"#);
         let census = preview.censuses().remove(0);
         (totals.lacking(&[&census]).expect("valid"), census.unfit.into_keys().collect::<Vec<_>>())

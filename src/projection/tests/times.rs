@@ -204,7 +204,10 @@ fn expressions_read_the_times_of_databases_only_in_the_newest_edition() {
 
     for at in ["2026-02-30T10:00:00", "2026-03-01T10:00:00Z#1", "0044-03-15 BC", "10:00:00"] {
         assert!(tag("date(doc.at)", Edition::NEWEST, at).is_err_and(|why| why.contains("calls date")), "{at}");
-        assert!(tag("int(timestamp(doc.at))", Edition::NEWEST, at).is_err_and(|why| why.contains("no valid")), "{at}");
+        for edition in [Edition::Fifth, Edition::NEWEST] {
+            let why = tag("int(timestamp(doc.at))", edition, at).expect_err(at);
+            assert!(why.contains("calls timestamp"), "{at}: {why}");
+        }
     }
 
     let literal = definition("rekeyed", "partition_by = 'u'\nwhere = \"timestamp(doc.at) > timestamp('2026-01-01')\"");

@@ -60,7 +60,7 @@ impl DocumentsAsk {
         let rows_max = self.rows_max;
         let mut bytes = 0;
         let step = move |(reader, documents): &mut (InputReader<ShardSnapshots>, Vec<_>)| {
-            if let Some(document) = reader.advance()? {
+            for document in reader.advance()? {
                 bytes += document.bytes();
                 documents.extend(document.new.map(|value| (HexBytes(document.key), HexBytes(value))));
             }

@@ -191,7 +191,7 @@ impl RoundPageAsk {
         let documents_max = if simulation::active() { 1 << (random_u64() % 6) } else { PAGE_DOCUMENTS };
 
         let step = move |work: &mut PageWork| {
-            if let Some(document) = work.reader.advance()? {
+            for document in work.reader.advance()? {
                 work.add(&plan, input, &document);
             }
             let has_space = work.documents < documents_max && work.bytes < PAGE_BYTES && clock.now() < until;

@@ -210,7 +210,7 @@ impl ViewRound<'_> {
                 format!("reading {}", directory.descriptor(shard.table).map_or("a table", |table| &table.name))
             }
             PageInput::Changes(StepInput::Step(number)) => match &self.plan.steps[number].kind {
-                StepKind::Join { name, .. } => format!("applying join.{name}"),
+                StepKind::Join { name, .. } | StepKind::Totals { name } => format!("applying join.{name}"),
                 StepKind::DistinctValues => "counting distinct values".to_owned(),
                 StepKind::Groups { .. } | StepKind::Visible => "sorting groups".to_owned(),
             },

@@ -1,5 +1,5 @@
 //! Holds docs/reference/views.md against the code: the page lists exactly the names that a definition can use, and its
-//! examples give the results that it shows. The tests lie inside `filter`, whose lists of functions are private.
+//! examples give the results that it shows.
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;
@@ -9,26 +9,22 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use trivet_base::types::{Edition, Result, SHARDS_MAX};
 
-use crate::aggregates::Function;
+use crate::aggregates::NAMES;
 use crate::definition::{AGGREGATES_MAX, PATH_BYTES_MAX, SOURCES_MAX};
-use crate::filter::checks::{FUNCTIONS, METHODS, METHODS_OF_TIMES};
-use crate::filter::syntax::{DEPTH_MAX, EXPRESSION_BYTES_MAX, NESTING_MAX};
-use crate::filter::{exact, syntax, tags};
+use crate::expression::FUNCTIONS;
+use crate::filter::{DEPTH_MAX, EXPRESSION_BYTES_MAX, NESTING_MAX};
 use crate::source::PARTITION_VALUES_MAX;
 use crate::{BadDocuments, DEFINITION_BYTES_MAX, Definition, Fetch, Join, Kind, MemoryView, Source};
 
-const PAGE: &str = include_str!("../../../../docs/reference/views.md");
+const PAGE: &str = include_str!("../../../docs/reference/views.md");
 
-/// The sections with the functions that every expression has.
-const COMMON_FUNCTIONS: [&str; 3] = ["Texts, lists and fields", "Conversions", "Timestamps and durations"];
-const TAG_FUNCTIONS: &str = "Only in fields and partition_by";
-const EXACT_FUNCTIONS: &str = "Only in fields";
-/// The macros that views allow. The crate `cel` keeps its own list private.
-const MACROS: [&str; 5] = ["has", ".all", ".exists", ".exists_one", ".existsOne"];
+/// The sections that list functions.
+const FUNCTION_SECTIONS: [&str; 5] =
+    ["Texts and fields", "Lists", "Numbers", "Conversions", "Timestamps and durations"];
+/// The macros of CEL. The crate `cel` keeps its own list private.
+const MACROS: [&str; 7] = ["has", "all", "exists", "exists_one", "existsOne", "filter", "map"];
 /// The number in the key of a section's first document, `order/7`.
 const FIRST_ORDER: usize = 7;
-/// The page's word for an expression that makes its document bad.
-const FAILS: &str = "fails";
 
 /// The text between this heading and the next one.
 fn section(heading: &str) -> &'static str {
@@ -38,7 +34,8 @@ fn section(heading: &str) -> &'static str {
 
 /// The cells in each row of a section's table, without its head.
 fn rows(heading: &str) -> Vec<Vec<&'static str>> {
-    let lines = section(heading).lines().filter_map(|line| line.strip_prefix("| ")?.strip_suffix(" |"));
+    let table = section(heading).lines().skip_while(|line| !line.starts_with('|')).take_while(|line| !line.is_empty());
+    let lines = table.filter_map(|line| line.strip_prefix("| ")?.strip_suffix(" |"));
     let rows: Vec<Vec<&str>> = lines.skip(1).map(|line| line.split(" | ").collect()).collect();
     assert!(!rows.is_empty(), "'{heading}' has no table");
     rows
@@ -49,17 +46,17 @@ fn code(cell: &str) -> &str {
 }
 
 /// The last two columns of a section's table: an example and its result.
-fn examples(heading: &str) -> Vec<(&'static str, &'static str)> {
-    rows(heading).iter().map(|row| (code(row[row.len() - 2]), code(row[row.len() - 1]))).collect()
+fn examples(heading: &str) -> Vec<(String, &'static str)> {
+    rows(heading).iter().map(|row| (code(row[row.len() - 2]).replace(r"\|", "|"), code(row[row.len() - 1]))).collect()
 }
 
 fn blocks<'a>(text: &'a str, language: &str) -> Vec<&'a str> {
     text.split("```").skip(1).step_by(2).filter_map(|block| block.strip_prefix(language)).collect()
 }
 
-/// The name in a first cell. A method keeps its dot: `TEXT.contains(PART)` gives `.contains`.
+/// The name in a first cell. `TEXT.contains(PART)` gives `contains`.
 fn name_in(cell: &str) -> &str {
-    let name: &str = code(cell).trim_start_matches(|sign: char| sign.is_ascii_uppercase());
+    let name: &str = code(cell).trim_start_matches(|sign: char| sign.is_ascii_uppercase() || sign == '.');
     name.split_once('(').map_or(name, |(name, _)| name)
 }
 
@@ -116,7 +113,7 @@ fn check_fields<T: DeserializeOwned + Debug + PartialEq>(heading: &str, minimal:
 
 /// Checks a definition as a node does, and computes its rows from these documents of its first table.
 fn compute(definition: &str, documents: BTreeMap<Bytes, Bytes>) -> Result<Vec<(Bytes, Bytes)>> {
-    let definition: Definition = Definition::parse(definition)?.with_time_zones(Edition::NEWEST)?;
+    let definition: Definition = Definition::parse(definition)?.for_edition(Edition::NEWEST)?;
     definition.check_functions(Edition::NEWEST)?;
     definition.check_literals(Edition::NEWEST)?;
     MemoryView::compute(&definition, Edition::NEWEST, vec![documents])?.rows()
@@ -142,10 +139,10 @@ fn view(mut source: Value, aggregate: Option<&str>) -> String {
     view.to_string()
 }
 
-/// The JSON of `x` in the view's row for the documents of a section, or [`FAILS`] if there is no row.
+/// The JSON of `x` in the view's row for the documents of a section.
 fn result_of(view: &str, heading: &str) -> String {
     let rows: Vec<(Bytes, Bytes)> = compute(view, documents(heading)).expect(view);
-    let Some((_, row)) = rows.first() else { return FAILS.to_owned() };
+    let (_, row) = rows.first().expect(view);
     serde_json::from_slice::<Value>(row).expect("JSON").get("x").expect(view).to_string()
 }
 
@@ -162,9 +159,6 @@ fn passes(condition: &str) -> Result<bool> {
 
 /// Whether an expression has this result in `where`.
 fn gives_in_where(expression: &str, result: &str) -> bool {
-    if result == FAILS {
-        return !passes(&format!("({expression}) == ({expression})")).expect(expression);
-    }
     passes(&format!("({expression}) == {result}")).expect(expression)
 }
 
@@ -214,74 +208,48 @@ fn kinds_policies_and_editions_are_those_of_the_code() {
 
 #[test]
 fn variables_and_aggregates_are_those_that_the_parser_offers() {
-    let message: String = syntax::parse("unknown").expect_err("no variable").message;
-    assert_same_names(&names("Variables"), &quoted_names(&message));
-
-    let message: String = "unknown(a)".parse::<Function>().expect_err("no aggregate").message;
-    let (_, offered) = message.split_once("; use ").expect("a list of aggregates");
-    let offered: Vec<&str> = offered.split([',', ' ']).filter(|word| !["", "or"].contains(word)).collect();
-    assert_same_names(&names("Aggregates"), &offered);
+    let message: String = passes("unknown").expect_err("no variable").message;
+    assert_same_names(&names("Variables"), &quoted_names(&message)[1..]);
+    assert_same_names(&names("Aggregates"), &NAMES);
 }
 
 #[test]
 fn functions_are_those_that_a_new_view_may_call() {
-    let mut common: Vec<String> = FUNCTIONS.iter().chain(&MACROS).map(|name| (*name).to_owned()).collect();
-    common.extend(METHODS.iter().chain(METHODS_OF_TIMES).map(|name| format!(".{name}")));
-    assert_same_names(&COMMON_FUNCTIONS.map(names).concat(), &common);
-
-    let of_tags: Vec<&str> = names(TAG_FUNCTIONS).iter().map(|name| name.trim_start_matches('.')).collect();
-    assert_same_names(&of_tags, &tags::NAMES);
-    assert_same_names(&names(EXACT_FUNCTIONS), &exact::NAMES);
+    let functions: Vec<&str> = FUNCTIONS.iter().map(|(name, ..)| *name).chain(MACROS).collect();
+    assert_same_names(&FUNCTION_SECTIONS.map(names).concat(), &functions);
 }
 
 #[test]
 fn each_example_uses_the_name_in_its_row() {
-    let headings = COMMON_FUNCTIONS.into_iter().chain([TAG_FUNCTIONS, EXACT_FUNCTIONS, "Variables", "Aggregates"]);
-    for row in headings.flat_map(rows) {
+    for row in FUNCTION_SECTIONS.into_iter().chain(["Variables", "Aggregates"]).flat_map(rows) {
         assert!(row[2].contains(name_in(row[0])), "{row:?}");
     }
 }
 
 #[test]
-fn expressions_give_the_shown_results() {
-    for (example, result) in COMMON_FUNCTIONS.into_iter().chain(["Variables", "Operators"]).flat_map(examples) {
-        assert_eq!(in_fields(example), result, "{example}");
-        assert!(gives_in_where(example, result), "{example} is not {result} in where");
-    }
-    for (example, result) in [TAG_FUNCTIONS, EXACT_FUNCTIONS, "Common calculations with times"].map(examples).concat() {
-        assert_eq!(in_fields(example), result, "{example}");
+fn expressions_give_the_shown_results_in_where_and_in_fields() {
+    let others = ["Variables", "Operators", "Null and missing fields", "Common calculations with times"];
+    for (example, result) in FUNCTION_SECTIONS.into_iter().chain(others).flat_map(examples) {
+        assert_eq!(in_fields(&example), result, "{example}");
+        assert!(gives_in_where(&example, result), "{example} is not {result} in where");
     }
 }
 
 #[test]
-fn restricted_functions_are_refused_elsewhere() {
-    for heading in [TAG_FUNCTIONS, EXACT_FUNCTIONS] {
-        for (example, _) in examples(heading) {
-            assert!(passes(example).is_err(), "{example}");
-
-            let by_example: String = view(json!({"partition_by": {"x": example}}), None);
-            assert_eq!(compute(&by_example, BTreeMap::new()).is_ok(), heading == TAG_FUNCTIONS, "{example}");
-        }
-    }
-}
-
-#[test]
-fn where_and_fields_differ_as_shown() {
-    for row in rows("Numbers and null") {
-        let cells: [&str; 4] = row.try_into().expect("four cells");
-        let [expression, of_where, of_fields, portable] = cells.map(code);
+fn the_differences_from_sql_are_as_shown() {
+    for row in rows("Differences from SQL") {
+        let cells: [&str; 5] = row.try_into().expect("five cells");
+        let [_, expression, of_where, of_fields, portable] = cells.map(code);
         assert!(gives_in_where(expression, of_where), "{expression}");
         assert_eq!(in_fields(expression), of_fields, "{expression}");
-
-        let result: String = in_fields(portable);
-        assert!(result != FAILS && gives_in_where(portable, &result), "{portable}");
+        assert!(gives_in_where(portable, &in_fields(portable)), "{portable}");
     }
 }
 
 #[test]
 fn aggregates_give_the_shown_results() {
-    for (example, result) in ["Aggregates", "Calculations"].map(examples).concat() {
-        assert_eq!(result_of(&view(json!({}), Some(example)), "Aggregates"), result, "{example}");
+    for (example, result) in ["Aggregates", "Calculations", "Formulas"].map(examples).concat() {
+        assert_eq!(result_of(&view(json!({}), Some(&example)), "Aggregates"), result, "{example}");
     }
 }
 
@@ -301,7 +269,7 @@ fn limits_of_a_definition_are_those_of_the_code() {
         ("bytes of the definition", DEFINITION_BYTES_MAX),
         ("initial shards", SHARDS_MAX as usize),
         ("sources", SOURCES_MAX),
-        ("aggregates", AGGREGATES_MAX),
+        ("aggregates, and different functions in their formulas", AGGREGATES_MAX),
         ("values in `partition_by`", PARTITION_VALUES_MAX),
         ("bytes of a path or a calculation", PATH_BYTES_MAX),
         ("bytes of an expression", EXPRESSION_BYTES_MAX),

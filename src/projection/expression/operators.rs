@@ -1,0 +1,131 @@
+//! Arithmetic, equality and order of values that are not null.
+
+use std::cmp::Ordering;
+
+use super::failure::{Failure, StepCount};
+use super::times;
+use super::tree::{Arithmetic, Dialect};
+use super::value::Value;
+use crate::exact_number::ExactNumber;
+use crate::time_order::sort_text;
+
+/// Applies an operator. A division by zero gives null, as in SQL.
+pub fn calculate<'a>(
+    operator: Arithmetic,
+    left: &Value<'a>,
+    right: &Value<'a>,
+    dialect: Dialect,
+    steps: &StepCount,
+) -> Result<Value<'a>, Failure> {
+    let divides = matches!(operator, Arithmetic::Divide | Arithmetic::Remainder);
+    if let (Value::Int(one), Value::Int(other)) = (left, right)
+        && let Some(result) = calculate_integers(operator, *one, *other, dialect)
+    {
+        return Ok(Value::Int(result));
+    }
+
+    match (left.number().zip(right.number()), left, right) {
+        (Some(_), ..) if divides && right.integer() == Some(0) => Ok(Value::Unknown),
+        (Some((one, other)), ..) => {
+            steps.spend(one.weight() + other.weight())?;
+            calculate_decimals(operator, &one, &other).map(Value::Decimal).ok_or(Failure::TooManyDigits)
+        }
+        (_, Value::Text(one), Value::Text(other)) if operator == Arithmetic::Add => {
+            steps.copy_text(one.len() + other.len())?;
+            Ok(Value::computed_text(&[&**one, &**other].concat()))
+        }
+        (_, Value::Bytes(one), Value::Bytes(other)) if operator == Arithmetic::Add => {
+            steps.copy_text(one.len() + other.len())?;
+            Ok(Value::Bytes([&**one, &**other].concat().into()))
+        }
+        (_, Value::List(one), Value::List(other)) if operator == Arithmetic::Add => {
+            steps.copy_values(one.len() + other.len())?;
+            Ok(Value::List(one.iter().chain(other.iter()).cloned().collect()))
+        }
+        _ => {
+            steps.read(text_bytes(left) + text_bytes(right))?;
+            times::calculate(operator, left, right).ok_or(Failure::NoNumber)
+        }
+    }
+}
+
+/// `None` if the result needs decimals, or does not exist.
+fn calculate_integers(operator: Arithmetic, one: i128, other: i128, dialect: Dialect) -> Option<i128> {
+    match operator {
+        Arithmetic::Add | Arithmetic::AddNumbers => one.checked_add(other),
+        Arithmetic::Subtract => one.checked_sub(other),
+        Arithmetic::Multiply => one.checked_mul(other),
+        Arithmetic::Divide => one.checked_div(other).filter(|_| dialect == Dialect::Condition),
+        Arithmetic::Remainder => one.checked_rem(other),
+    }
+}
+
+fn calculate_decimals(operator: Arithmetic, one: &ExactNumber, other: &ExactNumber) -> Option<ExactNumber> {
+    match operator {
+        Arithmetic::Add | Arithmetic::AddNumbers => one.plus(other),
+        Arithmetic::Subtract => one.minus(other),
+        Arithmetic::Multiply => one.times(other),
+        Arithmetic::Divide => one.divided_by(other),
+        Arithmetic::Remainder => one.remainder(other),
+    }
+}
+
+/// The length of a text or of bytes, and zero for other values.
+pub fn text_bytes(value: &Value<'_>) -> usize {
+    match value {
+        Value::Text(text) => text.len(),
+        Value::Bytes(bytes) => bytes.len(),
+        _ => 0,
+    }
+}
+
+/// Whether two values are equal. `None` if their types differ. Texts are compared as they are written.
+pub fn equals(left: &Value<'_>, right: &Value<'_>, steps: &StepCount) -> Result<Option<bool>, Failure> {
+    let is_same = |one, other| Ok::<_, Failure>(equals(one, other, steps)? == Some(true));
+    steps.spend(1)?;
+
+    Ok(match (left, right) {
+        (Value::Unreadable, _) | (_, Value::Unreadable) => return Err(Failure::TooManyDigits),
+        (Value::Int(one), Value::Int(other)) => Some(one == other),
+        _ if left.is_null() || right.is_null() => Some(left.is_null() && right.is_null()),
+        (Value::Type(one), Value::Type(other)) => Some(one == other),
+        (Value::Text(one), Value::Text(other)) => {
+            steps.read(one.len().min(other.len()))?;
+            Some(one == other)
+        }
+        (Value::List(one), Value::List(other)) => {
+            let mut pairs = one.iter().zip(other.iter());
+            let fits = one.len() == other.len();
+            Some(pairs.try_fold(fits, |is_equal, (one, other)| Ok(is_equal && is_same(one, other)?))?)
+        }
+        (Value::Object(one), Value::Object(other)) => {
+            steps.read(one.keys().map(|name| name.len()).sum())?;
+            let mut pairs = one.values().zip(other.values());
+            let fits = one.keys().eq(other.keys());
+            Some(pairs.try_fold(fits, |is_equal, (one, other)| Ok(is_equal && is_same(one, other)?))?)
+        }
+        _ => order(left, right, steps)?.map(Ordering::is_eq),
+    })
+}
+
+/// The order of two values. `None` if they have none. Texts that are times compare by time, like the keys of a view.
+pub fn order(left: &Value<'_>, right: &Value<'_>, steps: &StepCount) -> Result<Option<Ordering>, Failure> {
+    steps.read(text_bytes(left) + text_bytes(right))?;
+
+    Ok(match (left, right) {
+        (Value::Int(one), Value::Int(other)) => Some(one.cmp(other)),
+        (Value::Bool(one), Value::Bool(other)) => Some(one.cmp(other)),
+        (Value::Bytes(one), Value::Bytes(other)) => Some(one.cmp(other)),
+        (Value::Text(one), Value::Text(other)) => {
+            let sorted = [sort_text(one), sort_text(other)];
+            Some(sorted[0].as_deref().unwrap_or(one).cmp(sorted[1].as_deref().unwrap_or(other)))
+        }
+        (Value::Time(_), _) | (_, Value::Time(_)) => {
+            times::time_of(left).zip(times::time_of(right)).map(|(one, other)| one.cmp(&other))
+        }
+        (Value::Duration(_), _) | (_, Value::Duration(_)) => {
+            times::duration_of(left).zip(times::duration_of(right)).map(|(one, other)| one.cmp(&other))
+        }
+        _ => left.number().zip(right.number()).map(|(one, other)| one.compare(&other)),
+    })
+}

@@ -1,0 +1,182 @@
+//! Compares the evaluator with that of the fifth edition, and tests its limits and warnings. tests/expressions compares
+//! it with DuckDB.
+
+use proptest::prelude::*;
+use proptest::sample::select;
+use serde_json::{Value, json};
+use trivet_base::types::Edition;
+
+use crate::{Definition, Preview, Projector};
+
+fn view(mut source: Value) -> Definition {
+    source["table"] = json!("t");
+    source.as_object_mut().unwrap().entry("partition_by").or_insert(json!([]));
+    Definition::parse(&json!({"name": "v", "kind": "rekeyed", "sources": [source]}).to_string()).unwrap()
+}
+
+/// The tags and rows of a document, or why it is bad.
+fn rows(projector: &Projector, document: &str) -> Result<Vec<String>, String> {
+    let parts = projector.contributions(0, b"k", document.as_bytes())?;
+    Ok(parts.iter().map(|part| format!("{:?} {:?}", part.tag, part.rows)).collect())
+}
+
+/// The row of a document in a view with these fields, or why the document is bad.
+fn row(fields: &Value, document: &Value) -> Result<Value, String> {
+    let include: Vec<&String> = fields.as_object().unwrap().keys().collect();
+    let projector = Projector::compile(&view(json!({"fields": fields, "include": include})), Edition::NEWEST).unwrap();
+    let parts = projector.contributions(0, b"k", document.to_string().as_bytes())?;
+    Ok(serde_json::from_slice(&parts[0].rows[0].1).unwrap())
+}
+
+fn warnings(source: Value, documents: &[Value]) -> String {
+    let definition = view(source);
+    let mut preview = Preview::compile(&definition, Edition::NEWEST).unwrap();
+    documents.iter().for_each(|document| preview.add(0, b"k", document.to_string().as_bytes()));
+    definition.remarks(&[&preview.censuses()[0]], Edition::NEWEST).join("\n")
+}
+
+/// Expressions that both editions accept everywhere. `has` is missing, because the sixth edition has corrected it.
+fn expression() -> impl Strategy<Value = String> {
+    let leaves =
+        ["doc.a", "doc.b", "doc.c", "doc.o.x", "doc['a']", "doc.l", "key", "null", "2", "-7", "0.5", "'x'", "true"];
+    let forms = [
+        "(A + B)",
+        "(A - B)",
+        "(A * B)",
+        "(A / 4)",
+        "(A % B)",
+        "(A == B)",
+        "(A != B)",
+        "(A < B)",
+        "(A >= B)",
+        "(A && B)",
+        "(A || B)",
+        "(A == null ? B : 1)",
+        "(A > 1 ? B : 'y')",
+        "(A in [B, 2])",
+        "!(A)",
+        "-(A)",
+        "int(A)",
+        "double(A)",
+        "string(A)",
+        "size(A)",
+        "(type(A) == int)",
+        "(A).startsWith('x')",
+        "{2: 'a', 'x': 'b'}[A]",
+        "timestamp(A).getHours('-01:30')",
+        "string(timestamp(A) + duration('1.5s'))",
+    ];
+    let simple = select(leaves.to_vec()).prop_map(str::to_owned).prop_recursive(2, 6, 2, move |inner| {
+        let fill = |(form, a, b): (&str, String, String)| form.replacen('B', &b, 1).replacen('A', &a, 1);
+        (select(forms.to_vec()), inner.clone(), inner).prop_map(fill)
+    });
+    let walks =
+        select(vec!["doc.l.exists(e, e == A)", "doc.l.all(e, e > A)", "doc.l.exists_one(e, e != A)", "A", "A", "A"]);
+    (walks, simple).prop_map(|(form, inner)| form.replacen('A', &inner, 1))
+}
+
+fn document() -> impl Strategy<Value = String> {
+    let value = || {
+        select(vec!["0", "2", "7", "2.0", "2.5", "-1", r#""x""#, r#""12""#, r#""2026-03-01 10:00:00""#, "null", "true"])
+    };
+    (value(), value(), value(), value())
+        .prop_map(|(a, b, c, d)| format!(r#"{{"a":{a},"b":{b},"c":{c},"o":{{"x":{d}}},"l":[{a},{d}]}}"#))
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 400, failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn a_document_that_the_fifth_edition_accepts_keeps_its_rows(
+        expression in expression(),
+        documents in prop::collection::vec(document(), 12),
+    ) {
+        for source in [
+            json!({"where": expression}),
+            json!({"partition_by": {"x": expression}}),
+            json!({"fields": {"x": expression}, "include": ["x"]}),
+        ] {
+            let definition = view(source.clone());
+            let Ok(old) = Projector::compile(&definition, Edition::Fifth) else { continue };
+            let new = Projector::compile(&definition, Edition::Sixth).unwrap();
+            for document in &documents {
+                // The sixth edition reports a failure that the fifth has hidden behind a result of false.
+                if let Ok(expected) = rows(&old, document) {
+                    prop_assert_eq!(rows(&new, document).unwrap_or_default(), expected, "{} {}", source, document);
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_failed_calculation_costs_only_its_value() {
+    let fields = json!({
+        "hours": "(timestamp(doc.shipped) - timestamp(doc.placed)).getHours()",
+        "share": "doc.postage / doc.total",
+        "double": "doc.text * 2",
+        "long": "doc.text + doc.text",
+        "net": "doc.total - coalesce(doc.discount, 1)",
+    });
+    let order = json!({"placed": "2026-03-01", "shipped": null, "postage": 5, "total": 0, "text": "x".repeat(9_000)});
+    let expected = json!({"hours": null, "share": null, "double": null, "long": null, "net": -1});
+    assert_eq!(row(&fields, &order), Ok(expected));
+}
+
+#[test]
+fn computed_fields_read_each_other_in_any_order_and_stored_fields_first() {
+    let fields = json!({
+        "a_gross": "doc.net * 1.5",
+        "net": "price * doc.quantity",
+        "price": "decimal(doc.price)",
+        "quantity": "100",
+        "text": "doc.price + ' EUR'",
+    });
+    let expected = json!({"a_gross": 7.5, "net": 5, "price": 2.5, "quantity": 100, "text": "2.50 EUR"});
+    assert_eq!(row(&fields, &json!({"price": "2.50", "quantity": 2})), Ok(expected));
+
+    let large = view(json!({"fields": {"net": "doc.total - 10"}, "where": "net > 50 && doc.net < 90"}));
+    let projector = Projector::compile(&large, Edition::NEWEST).unwrap();
+    let passes = |total: i32| !rows(&projector, &json!({"total": total}).to_string()).unwrap().is_empty();
+    assert_eq!([60, 61, 100].map(passes), [false, true, false]);
+    assert_eq!(large.warnings(), [""; 0]);
+}
+
+#[test]
+fn an_expression_cannot_take_unbounded_time_or_memory() {
+    let document = json!({"l": vec![1; 4_000], "s": "x".repeat(500_000)});
+    for expression in [
+        "doc.l.exists(a, doc.l.exists(b, a > b))",
+        "coalesce(size(doc.l.map(a, doc.l.map(b, b))), 0)",
+        "size(doc.l.map(a, doc.s + doc.s))",
+        "doc.l.map(a, doc.l) == doc.l.map(b, doc.l)",
+        "doc.l.all(a, lower(doc.s) != '')",
+        "sum(doc.l.map(a, doc).l)",
+    ] {
+        let why = row(&json!({"x": expression}), &document).expect_err(expression);
+        assert!(why.contains("steps"), "{expression}: {why}");
+    }
+    assert_eq!(row(&json!({"x": "doc.l.map(a, doc.s)"}), &document), Ok(json!({"x": null})));
+}
+
+#[test]
+fn a_result_that_differs_from_sql_gets_a_warning() {
+    let documents =
+        [json!({"n": 80, "status": "paid", "id": 42}), json!({"n": null, "status": null, "id": "42"}), json!({})];
+    for (source, says) in [
+        (json!({"where": "doc.n / 100 > 0.5"}), "division of two whole numbers"),
+        (json!({"partition_by": {"x": "doc.n / 10"}}), "division of two whole numbers"),
+        (json!({"where": "doc.status != 'cancelled'"}), "where SQL gets null"),
+        (json!({"where": "!(doc.status in ['cancelled'])"}), "where SQL gets null"),
+        (json!({"fields": {"x": "doc.n > 5"}, "include": ["x"]}), "where SQL gets null"),
+        (json!({"where": "doc.id == 42"}), "different types"),
+        (json!({"fields": {"x": "doc.id * 2"}, "include": ["x"]}), "counts as null"),
+        (json!({"where": "decimal(doc.n) / 100 > 0.5 && doc.n / 2.0 > 1 && int(doc.n / 2) > 1"}), ""),
+        (json!({"where": "doc.status == 'paid' || doc.n > 5"}), ""),
+        (json!({"where": "has(doc.status) && doc.status != 'cancelled'"}), ""),
+        (json!({"fields": {"x": "doc.n > 5 ? doc.n / 3 : coalesce(doc.id * 2, 0)"}, "include": ["x"]}), ""),
+    ] {
+        let said = warnings(source.clone(), &documents);
+        assert!(said.contains(says) && said.is_empty() == says.is_empty(), "{source}: {said}");
+    }
+}

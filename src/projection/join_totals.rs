@@ -1,0 +1,45 @@
+//! Adds up the matches of a join whose list no row shows, such as the sales in `size(doc.sales)`. Each join value is a
+//! group, so a new match costs the same however many there are.
+
+use super::contribution::{Contribution, Findings};
+use super::decimal::Decimal;
+use super::document::Document;
+use super::elements::WHOLE_DOCUMENT;
+use super::expression::{Evaluator, Expression, Outcome};
+use super::join_side::JoinSide;
+
+/// Turns each document of a joined table into its share of some sums.
+pub(crate) struct JoinTotals {
+    /// Decides which documents match, and under which tag.
+    pub side: JoinSide,
+    /// For each sum: its value for a document whose list has only this match.
+    pub summands: Vec<Expression>,
+}
+
+impl JoinTotals {
+    /// `None` for a document that matches nothing. An error says why it is bad.
+    pub fn contribution(
+        &self,
+        key: &[u8],
+        value: &[u8],
+        findings: &mut Findings,
+    ) -> Result<Option<Contribution>, String> {
+        let Some(found) = self.side.find_match(key, value, findings) else { return Ok(None) };
+        let (_, fields) = found.row?;
+        let text = [b"{\"", self.side.values.name.as_bytes(), b"\":[", &fields, b"]}"].concat();
+        let document = Document::parse(&text)?;
+
+        let mut sums = Vec::with_capacity(self.summands.len());
+        for summand in &self.summands {
+            let mut evaluator = Evaluator::new(summand, key, &document, &[], &self.side.values.zones);
+            let Outcome { result, failure } = evaluator.json(&WHOLE_DOCUMENT);
+            let share = if result == "null" { Some(Decimal::default()) } else { Decimal::nearest(&result) };
+
+            let too_large = || share.is_none().then(|| format!("{} adds a number that is too large", summand.place));
+            let flaw = failure.map(|failure| format!("{} {failure}", summand.place)).or_else(too_large);
+            findings.flaw = findings.flaw.take().or(flaw);
+            sums.push(share.unwrap_or_default());
+        }
+        Ok(Some(Contribution { tag: found.tag.into(), rows: Vec::new(), count: 1, sums }))
+    }
+}

@@ -1,0 +1,98 @@
+//! Reads the values by which the documents of one side of a join find those of the other side.
+
+use std::borrow::Cow;
+use std::sync::Arc;
+
+use super::document::{Document, Scalar, scalar_of};
+use super::elements::{DocumentFields, ELEMENTS_MAX, Element};
+use super::order::{key_text, matching_text, without_zero_fraction};
+use super::related::KEY_FIELD;
+use super::source_expressions::{DocumentRun, EvaluatedDocument, SourceExpressions};
+use super::time_zone::TimeZones;
+
+/// The text of one side of each pair in `on`. `None` if one of them is null or missing, so that nothing matches.
+pub type PairTexts = Option<Vec<String>>;
+
+/// Reads one side of `on`.
+#[derive(Clone, Default)]
+pub struct JoinValueReader {
+    pub name: String,
+    pub on: Vec<(String, String)>,
+    /// Whether it reads the fields of the joined table.
+    pub is_theirs: bool,
+    /// The list, if each of its elements has values of its own.
+    pub list: Option<String>,
+    /// The earlier joins for the elements of that list.
+    pub element_joins: Vec<String>,
+    /// The computed fields that `on` names.
+    pub computed: SourceExpressions,
+    pub zones: Arc<TimeZones>,
+    /// Whether a list or an object matches nothing, instead of making its document bad.
+    pub is_lenient: bool,
+}
+
+impl JoinValueReader {
+    /// The values of a document, or of each element of its list. An error says why the document is bad. Sets `flaw` if
+    /// a value cannot be used.
+    pub fn read(
+        &self,
+        key: &[u8],
+        document: &Document<'_>,
+        flaw: &mut Option<String>,
+    ) -> Result<Vec<PairTexts>, String> {
+        let mut fields = DocumentFields::of(document.clone(), self.list.as_deref());
+        fields.element_joins = &self.element_joins;
+        fields.is_lenient = self.is_lenient;
+        if let Some(list) = self.list.as_ref().filter(|_| fields.elements().is_err()) {
+            return Err(format!("join.{} needs a list of at most {ELEMENTS_MAX} elements in {list}", self.name));
+        }
+
+        let run = DocumentRun { key, fields: &fields, zones: &self.zones, warnings: None };
+        let EvaluatedDocument { elements, computed } = self.computed.evaluate(run)?;
+        fields.computed = &computed;
+
+        let all = elements.iter().map(|element| self.texts_of(key, &fields, element)).collect();
+        *flaw = flaw.take().or(fields.flaw());
+        all
+    }
+
+    fn texts_of<'a>(
+        &'a self,
+        key: &'a [u8],
+        fields: &DocumentFields<'a>,
+        element: &Element<'a>,
+    ) -> Result<PairTexts, String> {
+        let mut texts = Vec::with_capacity(self.on.len());
+        for pair in &self.on {
+            let path = if self.is_theirs { &pair.0 } else { &pair.1 };
+            let is_list = || fields.raw(path, element).is_none_or(|raw| raw.starts_with('['));
+            if self.is_lenient && path != KEY_FIELD && is_list() && fields.values(path, element).next().is_some() {
+                fields.note_flaw(format!(
+                    "join.{} reads {path}, which has a value for each element of a list: add for_each, or name the \
+                     join \"LIST.NAME\"",
+                    self.name
+                ));
+            }
+
+            let scalar = if path == KEY_FIELD { key_scalar(key) } else { fields.scalar(path, element)? };
+            let Some(text) = text_in_pair(pair, scalar) else { return Ok(None) };
+            texts.push(text.into_owned());
+        }
+        Ok(Some(texts))
+    }
+}
+
+/// The text by which a row of the joined table matches in one pair of `on`, if it has that field itself.
+pub fn their_text<'a>(pair: &(String, String), key: &'a [u8], document: &Document<'a>) -> Option<Cow<'a, str>> {
+    text_in_pair(pair, if pair.0 == KEY_FIELD { key_scalar(key) } else { scalar_of(document.raw(&pair.0)?)? })
+}
+
+fn key_scalar(key: &[u8]) -> Scalar<'_> {
+    std::str::from_utf8(key).map_or(Scalar::Nothing, |key| Scalar::Text(key.into()))
+}
+
+/// The text by which a value matches the other field of a pair in `on`. `None` if it matches nothing.
+fn text_in_pair<'a>(pair: &(String, String), scalar: Scalar<'a>) -> Option<Cow<'a, str>> {
+    let has_key = pair.0 == KEY_FIELD || pair.1 == KEY_FIELD;
+    if has_key { key_text(scalar).map(without_zero_fraction) } else { matching_text(scalar) }
+}

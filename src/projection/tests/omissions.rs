@@ -1,0 +1,105 @@
+//! The counts of the documents that a view leaves out.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use proptest::prelude::*;
+use trivet_base::keyspace::Layout;
+use trivet_base::types::{Edition, Partitioning, TableId};
+
+use super::Stored;
+use super::lists::definition;
+use crate::{Omissions, Projector, StoredSum, ViewSum, Window, coalesce};
+
+const SOURCE: &str = "partition_by = 'user'\nwhere = 'doc.weight > 0'\nfields.total = 'doc.price * 2'";
+const KINDS: [(&str, &str); 3] =
+    [("rekeyed", "include = ['total']"), ("merged", "as = 'p'"), ("aggregate", "[aggregates]\ntop = 'max(total)'")];
+/// Each document, with whether it is bad, and whether it has an unusable value.
+const DOCUMENTS: [(&str, u64, u64); 8] = [
+    (r#"{"user":1,"weight":1,"price":3}"#, 0, 0),
+    (r#"{"user":1,"weight":1,"price":null}"#, 0, 0),
+    (r#"{"user":2,"weight":1,"price":"3"}"#, 0, 1),
+    (r#"{"user":2,"weight":0,"price":"3"}"#, 0, 0),
+    (r#"{"user":null,"weight":null}"#, 0, 0),
+    (r#"{"user":null,"weight":1}"#, 1, 0),
+    (r#"{"user":1,"weight":"1"}"#, 1, 0),
+    ("no JSON", 1, 0),
+];
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 60, failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn the_counts_follow_each_change_and_comparisons_check_them(
+        (kind, rest) in prop::sample::select(KINDS.to_vec()),
+        changes in prop::collection::vec((0..6_u8, prop::option::weighted(0.8, 0..DOCUMENTS.len())), 1..30),
+    ) {
+        let projector = Projector::compile(&definition(kind, &format!("{SOURCE}\n{rest}")), Edition::NEWEST).unwrap();
+        let row_key = projector.omissions_key().unwrap();
+        let mut table = BTreeMap::new();
+        let mut view = Stored::default();
+        for (key, document) in changes {
+            let text = |document: Option<usize>| document.map(|number| DOCUMENTS[number].0.as_bytes());
+            let before = table.remove(&key);
+            table.extend(document.map(|number| (key, number)));
+            view.take_in(&coalesce(projector.effects(0, &[key], text(before), text(document)).effects));
+
+            let documents = table.values().map(|number| DOCUMENTS[*number].1).sum();
+            let values = table.values().map(|number| DOCUMENTS[*number].2).sum();
+            let expected = Some(Omissions { documents, values }).filter(|_| documents + values > 0);
+            prop_assert_eq!(view.0.get(&row_key).and_then(|row| Omissions::parse(row)), expected);
+        }
+
+        let layout = Layout { table: TableId(1), partitioning: Partitioning::Hash };
+        let mut expected = ViewSum::new(projector.kind(), 8);
+        let mut window = Window::new(projector.clone(), layout.clone(), Bytes::new(), false, usize::MAX);
+        for part in table.iter().flat_map(|(key, number)| projector.derive(0, &[*key], DOCUMENTS[*number].0.as_bytes()).parts) {
+            expected.add(&part);
+            window.add(&part, None);
+        }
+        let repaired = std::iter::from_fn(|| window.take_before(b"\xff").unwrap());
+        prop_assert_eq!(&repaired.map(|(key, value)| (layout.decode(&key).unwrap(), value)).collect::<BTreeMap<_, _>>(), &view.0);
+
+        let is_right = |rows: &BTreeMap<Bytes, Bytes>| {
+            let mut stored = StoredSum::new(projector.clone(), 8);
+            rows.iter().for_each(|(key, value)| stored.add(key, value.clone()).unwrap());
+            stored.finish().unwrap().suspects(&expected).is_empty()
+        };
+        prop_assert!(is_right(&view.0));
+        view.0.insert(row_key, r#"{"documents":99,"values":0}"#.into());
+        prop_assert!(!is_right(&view.0));
+    }
+}
+
+#[test]
+fn a_view_of_an_older_edition_stores_no_counts() {
+    let projector = Projector::compile(&definition("rekeyed", SOURCE), Edition::Fifth).unwrap();
+    let projected = projector.effects(0, b"k", None, Some(b"{}"));
+    assert!(projected.bad.is_some() && projected.effects.is_empty() && projector.omissions_key().is_none());
+}
+
+#[test]
+fn a_view_that_stops_at_bad_documents_stops_at_an_unusable_value() {
+    let mut stopping = definition("rekeyed", SOURCE);
+    stopping.on_bad_document = crate::BadDocuments::Stop;
+    let projector = Projector::compile(&stopping, Edition::NEWEST).unwrap();
+    for (document, is_bad, has_flaw) in DOCUMENTS {
+        let bad = projector.effects(0, b"k", None, Some(document.as_bytes())).bad;
+        assert_eq!(bad.is_some(), is_bad + has_flaw > 0, "{document}");
+    }
+}
+
+#[test]
+fn a_sample_warns_of_ids_of_two_types_and_of_the_order_service_s_other_rows() {
+    let remarks = |rest: &str, key: &str, ids: [&str; 2]| {
+        let view = definition("aggregate", &format!("partition_by = []\n{rest}\n[aggregates]\nn = 'count'"));
+        let projector = Projector::compile(&view, Edition::NEWEST).unwrap();
+        let mut surveyor = crate::Surveyor::compile(&view, 0, projector, Edition::NEWEST).unwrap();
+        ids.iter().for_each(|id| surveyor.add(key.as_bytes(), format!(r#"{{"id":{id}}}"#).as_bytes()));
+        Vec::from_iter(surveyor.census().remarks).join("\n")
+    };
+    assert!(remarks("group_by = 'id'", "k", ["42", r#""42""#]).contains("string(doc.id)"));
+    assert_eq!(remarks("group_by = 'id'", "k", ["42", r#""none""#]), "");
+    assert!(remarks("", "{o-1}/taken", ["1", "2"]).contains("rows that are no orders"));
+    assert_eq!(remarks("where = \"!key.startsWith('{')\"", "{o-1}/taken", ["1", "2"]), "");
+}
