@@ -174,6 +174,7 @@ check_units_peers() { cargo test -p trivet-bench --features peers --lib; }
 check_jepsen_1() { jepsen_half 1; }
 check_jepsen_2() { jepsen_half 2; }
 check_manual() { needs_binary && test_prerequisites && tests/manual/run; }
+check_expressions() { needs_binary && test_prerequisites && tests/expressions/run; }
 check_tpch() { needs_binary && test_prerequisites && tests/tpch/run; }
 
 check_simulation_seeds() {

@@ -1,0 +1,231 @@
+"""Puts random expressions into every place of a view that takes one, and compares the rows with DuckDB's results.
+
+  TRIVET_BINARY=path/to/trivet tests/expressions/run [--seed N] [--rounds N]
+
+The documents have nulls, missing fields and mixed types. Each result must be the one of SQL with the differences that
+docs/reference/views.md lists. If it is not the one of plain SQL, the node must have warned when it created the view.
+The last line is "expressions: N passed, N failed", and counts each expression in each place.
+"""
+
+import argparse
+import json
+import os
+import signal
+import sys
+import tempfile
+from collections.abc import Callable
+from contextlib import closing
+from pathlib import Path
+from random import Random
+from typing import Any
+from urllib.parse import unquote
+
+import duckdb  # type: ignore[import-not-found]
+from local_cluster import Cluster
+from shell import Answer, Fault, Shell
+from terms import Drawer, Rules, Term, draw_document
+
+DOCUMENTS = 60
+# A view has at most this many sources and joins, so it can test as many expressions.
+BATCH = 8
+DEPTH = 3
+CALCULATION_BYTES_MAX = 256
+SCALAR_FIELDS = ["a", "b", "divisor", "s", "t", "f"]
+COMMAND_SECONDS = 120
+
+# The result of an expression for each document, by its id.
+Results = dict[int, Any]
+
+
+def same(found: Any, expected: Any) -> bool:
+    """Whether two results are equal. Unlike in Python, true is not 1."""
+    return bool(found == expected) and isinstance(found, bool) == isinstance(expected, bool)
+
+
+def tag_text(value: Any) -> str | None:
+    """The text of a value in a partition. Null and the empty text have no partition."""
+    if isinstance(value, bool):
+        return str(value).lower()
+    if value is None or isinstance(value, str):
+        return value or None
+    return f"{float(value) + 0.0:.10f}".rstrip("0").rstrip(".")
+
+
+class Comparison:
+    """Creates views of the same documents in several tables, and counts the expressions that agree with DuckDB."""
+
+    def __init__(self, shell: Shell, random: Random) -> None:
+        self.shell, self.random = shell, random
+        self.documents = [{"id": number, **draw_document(random)} for number in range(DOCUMENTS)]
+        self.database = duckdb.connect()
+        self.database.execute("CREATE TABLE documents (id INTEGER, j JSON)")
+        rows = [(document["id"], json.dumps(document)) for document in self.documents]
+        self.database.executemany("INSERT INTO documents VALUES (?, ?)", rows)
+
+        self.warnings: list[str] = []
+        self.passed = self.failed = self.warned = 0
+
+    def load(self) -> None:
+        """Fills the tables t0 to t7 with the documents, and the table lists with one list of them."""
+        tables = {f"t{copy}": [{**document, "copy": copy} for document in self.documents] for copy in range(BATCH)}
+        for name, documents in {**tables, "lists": [{"id": 0, "all": self.documents}]}.items():
+            self._succeed("table", "create", name, "--hash")
+            file = self.shell.write(f"{name}.jsonl", "".join(f"{json.dumps(document)}\n" for document in documents))
+            self._succeed("import", name, file, "--key", "{id}")
+
+    def run_round(self) -> None:
+        """Tests a batch of new expressions in each place."""
+        drawer = Drawer(self.random, has_only_scalars=False)
+        kinds = [drawer.number, drawer.number, drawer.text, drawer.test]
+        values = [self.random.choice(kinds)(self.random.randint(1, DEPTH)) for _ in range(BATCH)]
+        tests = [drawer.test(self.random.randint(1, DEPTH)) for _ in range(BATCH)]
+
+        self._check_fields(values)
+        self._check_aggregates(values)
+        self._check_partitions(values)
+        self._check_groups(values)
+        self._check_conditions(tests)
+        self._check_join_conditions(tests)
+        self._check_join_values([drawer.number(self.random.randint(1, DEPTH)) for _ in range(BATCH)])
+        self._check_formulas()
+
+    def _check_fields(self, terms: list[Term]) -> None:
+        for place, table, variable, more in [("fields", "t0", "doc", {}), ("item", "lists", "item", {"for_each": "all"})]:
+            fields = {f"x{number}": term.cel.replace("doc.", f"{variable}.") for number, term in enumerate(terms)}
+            fields["number"] = f"{variable}.id"
+            rows = self._view("rekeyed", [{"table": table, "fields": fields, "include": list(fields), **more}])
+            for number, term in enumerate(terms):
+                found = {row["number"]: row[f"x{number}"] for row in rows}
+                self._judge(place, term, Rules.FIELD, found, f"`fields.x{number}`")
+
+    def _check_aggregates(self, terms: list[Term]) -> None:
+        terms = [term for term in terms if len(term.cel) <= CALCULATION_BYTES_MAX and "doc." in term.cel]
+        aggregates = {f"x{number}": f"max({term.cel})" for number, term in enumerate(terms)}
+        rows = self._view("aggregate", [{"table": "t0", "group_by": "id"}], aggregates={**aggregates, "n": "count"})
+        for number, term in enumerate(terms):
+            found = {row["id"]: row[f"x{number}"] for row in rows}
+            self._judge("an aggregate", term, Rules.FIELD, found, f"`{term.cel}`")
+
+    def _check_partitions(self, terms: list[Term]) -> None:
+        sources = [{"table": f"t{copy}", "partition_by": {"x": term.cel}} for copy, term in enumerate(terms)]
+        rows = self._view("rekeyed", sources)
+        for copy, term in enumerate(terms):
+            found = {row["id"]: row["$tag"] for row in rows if row["copy"] == copy}
+            self._judge("partition_by", term, Rules.CONDITION, found, f"for t{copy},", tag_text)
+
+    def _check_groups(self, terms: list[Term]) -> None:
+        sources = [{"table": f"t{copy}", "group_by": ["copy", "id", {"x": term.cel}]} for copy, term in enumerate(terms)]
+        rows = self._view("aggregate", sources, aggregates={"n": "count"})
+        for copy, term in enumerate(terms):
+            found = {row["id"]: row["x"] for row in rows if row["copy"] == copy}
+            self._judge("group_by", term, Rules.FIELD, found, f"for t{copy},")
+
+    def _check_conditions(self, terms: list[Term]) -> None:
+        rows = self._view("rekeyed", [{"table": f"t{copy}", "where": term.cel} for copy, term in enumerate(terms)])
+        for copy, term in enumerate(terms):
+            found = {row["id"]: True for row in rows if row["copy"] == copy}
+            self._judge("where", term, Rules.CONDITION, found, f"for t{copy},", lambda passes: passes or None)
+
+    def _check_join_conditions(self, terms: list[Term]) -> None:
+        joins = {f"j{number}": {"table": "t1", "on": {"id": "id"}, "where": it.cel} for number, it in enumerate(terms)}
+        rows = self._view("rekeyed", [{"table": "t0", "join": joins}])
+        for name, term in zip(joins, terms, strict=True):
+            found = {row["id"]: True for row in rows if row[name]}
+            self._judge("a join's where", term, Rules.CONDITION, found, f"join.{name}:", lambda passes: passes or None)
+
+    def _check_join_values(self, terms: list[Term]) -> None:
+        fields = {f"x{number}": term.cel for number, term in enumerate(terms)}
+        joins = {f"j{name}": {"table": "t1", "on": {"id": name}} for name in fields}
+        rows = self._view("rekeyed", [{"table": "t0", "fields": fields, "join": joins}])
+        for name, term in zip(fields, terms, strict=True):
+            found = {row["id"]: row[f"j{name}"]["id"] for row in rows if row[f"j{name}"]}
+            self._judge("on", term, Rules.FIELD, found, f"`fields.{name}`", lambda it: it if it in range(DOCUMENTS) else None)
+
+    def _check_formulas(self) -> None:
+        drawer = Drawer(self.random, has_only_scalars=True)
+        drawn = [self.random.choice([drawer.number, drawer.text, drawer.test])(DEPTH) for _ in range(BATCH)]
+        terms = [term for term in drawn if "doc." in term.cel]
+
+        aggregates = {name: f"max({name})" for name in SCALAR_FIELDS}
+        aggregates |= {f"x{number}": term.cel.replace("doc.", "") for number, term in enumerate(terms)}
+        rows = self._view("aggregate", [{"table": "t0", "partition_by": "id"}], aggregates=aggregates)
+        for number, term in enumerate(terms):
+            self._judge("a formula", term, Rules.SQL, {int(row["id"]): row[f"x{number}"] for row in rows}, "")
+
+    def _view(self, kind: str, sources: list[dict[str, Any]], **more: Any) -> list[dict[str, Any]]:
+        """Creates a view, notes its warnings, and drops it. Returns its rows, each with its tag."""
+        sources = [{"partition_by": [], **source} for source in sources]
+        definition = {"name": "v", "kind": kind, "shards": 1, "sources": sources, **more}
+        created = self._succeed("view", "create", self.shell.write("v.json", json.dumps(definition)), "--wait")
+        self.warnings = created.errors.splitlines()
+
+        rows = self._succeed("scan", "v").lines()
+        self._succeed("view", "drop", "v")
+        return [{**json.loads(row["value"]), "$tag": unquote(row["key"][1:].split("}")[0])} for row in rows if "key" in row]
+
+    def _judge(
+        self, place: str, term: Term, rules: Rules, found: Results, subject: str, shown: Callable[[Any], Any] = lambda it: it
+    ) -> None:
+        """Counts one expression. `shown` turns a result into what the view shows; a warning names the `subject`."""
+
+        def first_difference(rules: Rules) -> str | None:
+            for number, value in self.database.execute(f"SELECT id, {term.twin(rules).value} FROM documents").fetchall():
+                if not same(found.get(number), shown(value)):
+                    return f"{found.get(number)!r} instead of {shown(value)!r} for {json.dumps(self.documents[number])}"
+            return None
+
+        failure = first_difference(rules)
+        unlike_sql = first_difference(Rules.SQL)
+        is_warned = any(subject in line and "where SQL gets null" in line for line in self.warnings)
+        is_warned |= rules is Rules.CONDITION and " / " in term.cel and any("division" in it for it in self.warnings)
+        if failure is None and unlike_sql is not None and not is_warned:
+            failure = f"no warning, although it gives {unlike_sql}"
+
+        if failure is not None:
+            print(f"FAILED in {place}: {term.cel}: {failure}", flush=True)
+        self.failed += failure is not None
+        self.passed += failure is None
+        self.warned += failure is None and unlike_sql is not None
+
+    def _succeed(self, *words: str) -> Answer:
+        answer = self.shell.run(*words)
+        if answer.exit_code != 0:
+            raise Fault(f"`{answer.command}` fails", f"{answer.message()}\n{self.shell.transcript[-2]}")
+        return answer
+
+
+def main() -> int:
+    """Runs the test on one node, and stops that node when it ends for any reason."""
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter, usage=argparse.SUPPRESS
+    )
+    parser.add_argument("--seed", type=int, default=1, metavar="N", help="fixes the documents and expressions [1]")
+    parser.add_argument("--rounds", type=int, default=12, metavar="N", help="each has 32 expressions and 9 views [12]")
+    arguments = parser.parse_args()
+    binary = Path(os.environ.get("TRIVET_BINARY", "")).absolute()
+    if not binary.is_file():
+        parser.error("set TRIVET_BINARY to the trivet binary")
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, lambda received, _: sys.exit(128 + received))
+
+    with tempfile.TemporaryDirectory(prefix="trivet-expressions-") as directory:
+        shell = Shell(binary, Path(directory), COMMAND_SECONDS)
+        comparison = Comparison(shell, Random(arguments.seed))
+        with closing(Cluster(shell, 1)) as cluster:
+            try:
+                cluster.found()
+                comparison.load()
+                for _ in range(arguments.rounds):
+                    comparison.run_round()
+                cluster.check()
+            except Fault as fault:
+                print(f"FAILED: {fault.kind}: {fault.detail}")
+                comparison.failed += 1
+
+    print(f"{comparison.warned} results differ from plain SQL, each with a warning")
+    print(f"expressions: {comparison.passed} passed, {comparison.failed} failed")
+    return int(comparison.failed > 0)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
