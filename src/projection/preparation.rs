@@ -18,6 +18,7 @@ const TIME_ZONES_MAX: usize = 8;
 
 impl Definition {
     /// The definition that the catalog stores for a new view of this edition.
+    #[doc(hidden)]
     pub fn for_edition(mut self, edition: Edition) -> types::Result<Definition> {
         // An older edition reads a formula as the name of a field, so parsing cannot know that the view has steps.
         self.whole_transactions |= edition.combines_steps() && self.has_formulas();

@@ -284,11 +284,13 @@ impl Projector {
     }
 
     /// Like [`Self::may_have_tag`], for all the parts of [`Self::derive`].
+    #[doc(hidden)]
     pub fn may_derive_tag(&self, source: usize, value: &[u8], is_wanted: impl Fn(&[u8]) -> bool) -> bool {
         self.omissions_tag.as_deref().is_some_and(&is_wanted) || self.may_have_tag(source, value, is_wanted)
     }
 
     /// All that the view stores for a document.
+    #[doc(hidden)]
     pub fn derive(&self, source: usize, key: &[u8], value: &[u8]) -> Derived {
         let mut findings = Findings::default();
         let (mut parts, bad) = match self.examine(source, key, value, &mut findings) {

@@ -7,6 +7,7 @@ use trivet_base::types::{self, Error};
 
 use super::aggregates::Measure;
 use super::definition::{AGGREGATES_MAX, Definition, Kind};
+use super::document::Document;
 use super::elements::{ComputedValues, DocumentFields, Element, WHOLE_DOCUMENT, path_inside};
 use super::expression::{Evaluator, Expression, ExpressionNames, Failure, Outcome, compile};
 use super::filter::{ExpressionPlace, ExpressionUsage, calculation_with_names, is_calculation, split_arguments};
@@ -214,10 +215,9 @@ impl SourceExpressions {
 
     /// Whether `where` excludes each document with this key, so that an unreadable one is not bad.
     pub fn excludes_key(&self, key: &[u8], zones: &TimeZones) -> bool {
-        let document = Default::default();
-        let test =
-            |it: &NamedExpression| Evaluator::new(&it.expression, key, &document, &[], zones).test(&WHOLE_DOCUMENT);
-        self.condition.as_ref().is_some_and(|condition| test(condition).result == Some(false))
+        let document = Document::default();
+        let mut tests = self.condition.iter().flat_map(|condition| condition.expression.tests_of_key());
+        tests.any(|test| Evaluator::new(&test, key, &document, &[], zones).test(&WHOLE_DOCUMENT).result == Some(false))
     }
 
     /// Selects the elements of a document, and computes their fields. An error says why the document is bad. A value

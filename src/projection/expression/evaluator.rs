@@ -236,7 +236,7 @@ impl<'a> Evaluator<'a> {
 
         let mut fields = Vec::new();
         for element in elements.iter() {
-            let field = self.select(element, name)?;
+            let field = self.select(element, name).unwrap_or_else(|failure| self.fail(failure));
             let values = if let Value::List(inner) = &field { &inner[..] } else { std::slice::from_ref(&field) };
             self.context.steps.copy_values(values.len().max(1))?;
             fields.extend_from_slice(values);
@@ -423,6 +423,9 @@ impl<'a> Evaluator<'a> {
         for (argument, operand) in arguments.iter_mut().zip(operands) {
             *argument = self.value(operand);
         }
+        if matches!(function, Function::Reduce(Reduction::Sum | Reduction::Avg | Reduction::Count)) {
+            arguments[0] = self.only_numbers(std::mem::take(&mut arguments[0]))?;
+        }
         let arguments = &arguments[..operands.len()];
 
         let mut nulls = arguments.iter().filter(|argument| argument.is_null());
@@ -432,6 +435,20 @@ impl<'a> Evaluator<'a> {
                 Ok(self.propagated(null))
             }
             _ => call(function, arguments, &self.context),
+        }
+    }
+
+    /// Removes the elements that a sum cannot use. Like an aggregate, the sum then adds the others.
+    fn only_numbers(&mut self, list: Value<'a>) -> Evaluated<'a> {
+        let is_usable =
+            |value: &Value<'a>| matches!(value, Value::Unknown | Value::Null | Value::Int(_) | Value::Decimal(_));
+        match &list {
+            Value::List(elements) if !elements.iter().all(is_usable) => {
+                self.context.steps.copy_values(elements.len())?;
+                self.fail(Failure::NoNumber);
+                Ok(Value::List(elements.iter().filter(|value| is_usable(value)).cloned().collect()))
+            }
+            _ => Ok(list),
         }
     }
 

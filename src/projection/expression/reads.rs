@@ -129,6 +129,20 @@ impl Expression {
         reads
     }
 
+    /// The conditions that `&&` joins in this one, and that read nothing but the key.
+    pub fn tests_of_key(&self) -> Vec<Expression> {
+        let mut tests = Vec::new();
+        let mut unread = vec![&self.root];
+        while let Some(node) = unread.pop() {
+            match node.operation {
+                Operation::And => unread.extend(&node.operands),
+                _ if node.reads_document() => {}
+                _ => tests.push(Expression { root: node.clone(), place: self.place.clone(), mistake: None }),
+            }
+        }
+        tests
+    }
+
     /// Whether a division can lose its fraction, although the expression does not ask for that.
     pub fn may_truncate(&self) -> bool {
         self.dialect() == Dialect::Condition && has_whole_division(&self.root, false)

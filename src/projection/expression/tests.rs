@@ -117,9 +117,10 @@ fn a_failed_calculation_costs_only_its_value() {
         "double": "doc.text * 2",
         "long": "doc.text + doc.text",
         "net": "doc.total - coalesce(doc.discount, 1)",
+        "mean": "avg([1, doc.text, null, 2])",
     });
     let order = json!({"placed": "2026-03-01", "shipped": null, "postage": 5, "total": 0, "text": "x".repeat(9_000)});
-    let expected = json!({"hours": null, "share": null, "double": null, "long": null, "net": -1});
+    let expected = json!({"hours": null, "share": null, "double": null, "long": null, "net": -1, "mean": 1.5});
     assert_eq!(row(&fields, &order), Ok(expected));
 }
 

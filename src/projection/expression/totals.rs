@@ -75,13 +75,8 @@ fn reads_only_variables(node: &Node, variables: usize) -> bool {
         Operation::Walk(_) => {
             reads_only_variables(&node.operands[0], variables) && reads_only_variables(&node.operands[1], variables + 1)
         }
-        Operation::Key
-        | Operation::Item
-        | Operation::Document
-        | Operation::Field(_)
-        | Operation::ElementMatch(_)
-        | Operation::Computed(_)
-        | Operation::FieldOrComputed(_) => false,
+        Operation::Key => false,
+        operation if operation.reads_document() => false,
         _ => node.operands.iter().all(|operand| reads_only_variables(operand, variables)),
     }
 }

@@ -246,6 +246,21 @@ impl Function {
     }
 }
 
+impl Operation {
+    /// Whether the operation itself reads the document, or a value that is computed from it.
+    pub fn reads_document(&self) -> bool {
+        matches!(
+            self,
+            Operation::Item
+                | Operation::Document
+                | Operation::Field(_)
+                | Operation::ElementMatch(_)
+                | Operation::Computed(_)
+                | Operation::FieldOrComputed(_)
+        )
+    }
+}
+
 impl Node {
     pub fn new(operation: Operation, operands: impl Into<Vec<Node>>) -> Node {
         Node { operation, operands: operands.into() }
@@ -262,6 +277,11 @@ impl Node {
     /// The text of a literal.
     pub fn literal_text(&self) -> Option<&str> {
         if let Operation::Constant(Constant::Text(text)) = &self.operation { Some(text) } else { None }
+    }
+
+    /// Whether this node, or one below it, reads the document or a value that is computed from it.
+    pub fn reads_document(&self) -> bool {
+        self.operation.reads_document() || self.operands.iter().any(Node::reads_document)
     }
 
     /// Visits this node and all nodes below it.

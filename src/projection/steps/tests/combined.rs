@@ -156,6 +156,14 @@ fn a_null_or_an_unusable_value_in_the_condition_of_a_join_is_no_match() {
 }
 
 #[test]
+fn a_document_whose_join_fails_is_counted_unless_its_key_excludes_it() {
+    let source =
+        "join.payment = { table = 'theirs', on = { order = 'id' } }\nwhere = \"has(doc.payment) && key != '1'\"";
+    let tables = vec![table(&vec![json!({"id": 1}); 2]), table(&vec![json!({"order": 1}); 2])];
+    assert_eq!(omissions(&evaluate(&definition("rekeyed", "", source), tables)), Omissions { documents: 1, values: 0 });
+}
+
+#[test]
 fn aggregates_use_lists_computed_fields_and_each_other() {
     let top = "[aggregates]\nshare = 'round(mean / most, 2)'\nmean = 'pieces / count'\npieces = 'sum(items.n)'\n\
                most = 'max(size * 2)'\nkinds = 'count(distinct items.id)'\nwith_ids = 'count(ids)'\n\
