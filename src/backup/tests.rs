@@ -201,7 +201,12 @@ async fn a_restore_names_a_view_whose_rules_the_backup_does_not_record() {
     let job = Restore { client: &client, reader: &reader(&place), meter: &Meter::silent() };
     let is_noted = async || {
         let backups = Backups::load(&place).await.expect("loaded");
-        job.prepare(&backups, &request).await.expect("a plan").notes.iter().any(|note| note.contains("newest rules"))
+        job.prepare(&backups, &request)
+            .await
+            .expect("a plan")
+            .notes
+            .iter()
+            .any(|note| note.contains("rules of edition"))
     };
     assert!(!is_noted().await);
 

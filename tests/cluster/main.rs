@@ -72,6 +72,7 @@ mod near_cache;
 mod order_forwarding;
 mod order_imports;
 mod order_placement;
+mod order_views;
 mod orders;
 mod overload;
 mod queue_priorities;

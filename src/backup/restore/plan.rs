@@ -195,7 +195,7 @@ impl<'a> RestorePlan<'a> {
             plan.add_view(view, &name, &existing);
         }
 
-        plan.choose_editions(job).await?;
+        plan.choose_editions(job, Edition::of_version(&state.base.manifest.trivet)).await?;
         plan.note_left_out(state, request, &existing);
         Ok(plan)
     }
@@ -256,10 +256,11 @@ impl<'a> RestorePlan<'a> {
     }
 
     /// Keeps the edition of a view only if it is an older one and the cluster can create it. Other views get the
-    /// default.
-    async fn choose_editions(&mut self, job: &Restore<'_>) -> Result<()> {
+    /// default. `newest_of_release` is the newest edition of the release that has written the backup.
+    async fn choose_editions(&mut self, job: &Restore<'_>, newest_of_release: Edition) -> Result<()> {
         let admin = job.client.admin();
         let can_choose = job.client.level() >= Level::RESTORED_EDITIONS;
+        let of_cluster = Edition::of_level(job.client.level());
         for PlannedView { names, view } in &mut self.views {
             // Without a recorded edition, a view keeps that of the view which it replaces, if their sources agree.
             if can_choose && view.edition.is_none() && names.former.is_some() {
@@ -271,17 +272,21 @@ impl<'a> RestorePlan<'a> {
                 }
             }
 
+            // Version 0.5 has given such a view the fifth edition. The sixth would change more of its rows.
             if view.edition.is_none() && can_choose {
+                let edition = newest_of_release.max(Edition::Fifth).min(of_cluster);
+                view.edition = Some(edition);
                 self.notes.push(format!(
-                    "the view {} gets the newest rules, because the backup does not record its own. If an older release \
-                     has created it, it now orders times by time and contains rows with a time to live, and its `where` \
-                     may select others",
-                    names.name
+                    "the view {} gets the rules of edition {}, because the backup does not record its own. If an older \
+                     release has created it, it now orders times by time and contains rows with a time to live, and its \
+                     `where` may select others",
+                    names.name,
+                    u32::from(edition)
                 ));
             }
 
             let older = view.edition.filter(|edition| *edition < Edition::NEWEST);
-            if !can_choose && view.edition.is_some_and(|edition| edition != Edition::of_level(job.client.level())) {
+            if view.edition.is_some_and(|edition| edition > of_cluster || (!can_choose && edition != of_cluster)) {
                 self.notes.push(format!(
                     "the view {} may get other rows: it keeps the rules of its release only in a restore after \
                      `trivet cluster upgrade`",

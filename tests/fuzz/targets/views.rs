@@ -46,8 +46,18 @@ fn check(data: &[u8]) {
     assert_eq!(FullDefinition::parse(&kept).as_ref(), Ok(&definition), "{kept}");
     assert!(!definition.source_tables().is_empty());
     let documents: Vec<&[u8]> = documents.lines().take(DOCUMENTS_MAX).map(str::as_bytes).collect();
-    for edition in [Edition::First, Edition::Second, Edition::Third, Edition::NEWEST] {
-        let projector = Projector::compile(&definition, edition).expect("an accepted definition can be compiled");
+    for edition in [Edition::First, Edition::Second, Edition::Third, Edition::Fifth, Edition::NEWEST] {
+        // An older edition lacks some expressions and steps, and an expression can name an unknown time zone.
+        let projector = match Projector::compile(&definition, edition) {
+            Ok(projector) => projector,
+            Err(error) => {
+                assert!(error.reason == Reason::InvalidRequest, "{error:?}");
+                continue;
+            }
+        };
+        if Recompute::compile(&definition, edition).is_err() {
+            continue;
+        }
         for source in 0..definition.sources.len() {
             follow((&definition, edition), &projector, source, &documents);
         }
@@ -73,15 +83,16 @@ fn follow(
         if let Some(after) = after {
             let alone = projector.effects(source, KEY, None, Some(after));
             let tag = projector.tag_of(source, KEY, after);
-            assert_eq!(matches!(tag, Ok(Some(_))), !alone.effects.is_empty());
+            let has_rows = alone.effects.iter().any(|effect| !is_counted_omission(projector, effect));
+            assert_eq!(matches!(tag, Ok(Some(_))), has_rows);
             assert_eq!(tag.err(), alone.bad, "both must describe a bad document alike");
-            assert!(alone.bad.is_none() || alone.effects.is_empty());
+            assert!(alone.bad.is_none() || !has_rows);
         }
         for effect in &projected.effects {
             assert_eq!(Effect::decode(effect.encode()).as_ref(), Ok(effect));
             let key = effect.key();
             assert!(key.starts_with(b"{") && key.len() <= VIEW_KEY_BYTES_MAX, "{key:?}");
-            assert!(!hides(&[b"{", &effect.tag[..], b"}"].concat()));
+            assert_eq!(hides(&[b"{", &effect.tag[..], b"}"].concat()), is_counted_omission(projector, effect));
         }
         rows.carry_out(&projected.effects);
         gathered.extend(projected.effects);
@@ -93,6 +104,10 @@ fn follow(
     let mut folded = Rows::default();
     folded.carry_out(&coalesce(gathered));
     assert_eq!(folded.0, BTreeMap::new(), "the deletion must leave no rows");
+}
+
+fn is_counted_omission(projector: &Projector, effect: &Effect) -> bool {
+    projector.omissions_key() == Some(effect.key())
 }
 
 /// Rows of a view in memory.

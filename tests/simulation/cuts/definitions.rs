@@ -21,11 +21,15 @@ pub enum ShopView {
     Totals,
     /// The days of each brand, from the elements of a joined list.
     BrandDays,
+    /// The products of each brand, with sums over their lines.
+    ProductSales,
+    /// A formula for each brand, from a join for each element of a list.
+    BrandMargins,
 }
 
 impl ShopView {
     /// All views.
-    pub const ALL: [ShopView; 8] = [
+    pub const ALL: [ShopView; 10] = [
         ShopView::Demand,
         ShopView::Parts,
         ShopView::UserOrders,
@@ -34,6 +38,8 @@ impl ShopView {
         ShopView::Referrals,
         ShopView::Totals,
         ShopView::BrandDays,
+        ShopView::ProductSales,
+        ShopView::BrandMargins,
     ];
 
     /// The name of the view's table.
@@ -47,6 +53,8 @@ impl ShopView {
             ShopView::Referrals => "referrals",
             ShopView::Totals => "totals",
             ShopView::BrandDays => "brand_days",
+            ShopView::ProductSales => "product_sales",
+            ShopView::BrandMargins => "brand_margins",
         }
     }
 
@@ -56,7 +64,8 @@ impl ShopView {
             ShopView::Demand => &[LINES],
             ShopView::Parts => &[ORDERS, LINES],
             ShopView::UserOrders | ShopView::CityOrders => &[ORDERS, LINES, USERS, PRODUCTS],
-            ShopView::BestSellers | ShopView::BrandDays => &[ORDERS, LINES, PRODUCTS],
+            ShopView::BestSellers | ShopView::BrandDays | ShopView::BrandMargins => &[ORDERS, LINES, PRODUCTS],
+            ShopView::ProductSales => &[LINES, PRODUCTS],
             ShopView::Referrals => &[USERS],
             ShopView::Totals => &[ORDERS, LINES, USERS],
         }
@@ -71,7 +80,7 @@ impl ShopView {
             ShopView::CityOrders | ShopView::Referrals => &["oslo", "rome"],
             ShopView::BestSellers => &["open", "paid"],
             ShopView::Totals => &["all"],
-            ShopView::BrandDays => &["acme", "bolt"],
+            ShopView::BrandDays | ShopView::ProductSales | ShopView::BrandMargins => &["acme", "bolt"],
         }
     }
 
@@ -79,7 +88,7 @@ impl ShopView {
     pub fn ordered_by(self) -> Option<&'static str> {
         match self {
             ShopView::UserOrders | ShopView::CityOrders | ShopView::BrandDays => Some("day"),
-            ShopView::BestSellers => Some("sold"),
+            ShopView::BestSellers | ShopView::ProductSales => Some("sold"),
             _ => None,
         }
     }
@@ -95,6 +104,8 @@ impl ShopView {
             ShopView::Referrals => REFERRALS,
             ShopView::Totals => TOTALS,
             ShopView::BrandDays => BRAND_DAYS,
+            ShopView::ProductSales => PRODUCT_SALES,
+            ShopView::BrandMargins => BRAND_MARGINS,
         };
         format!("name = '{}'\nshards = {shards}{body}", self.name())
     }
@@ -204,4 +215,27 @@ table = "lines"
 on = { order_id = "id" }
 many = true
 join.product = { table = "products", on = { "$key" = "product_id" } }
+"#;
+
+const PRODUCT_SALES: &str = r#"
+kind = "rekeyed"
+[[sources]]
+table = "products"
+join.lines = { table = "lines", on = { product_id = "$key" }, many = true }
+fields = { sold = "sum(doc.lines.quantity)", count = "size(doc.lines)" }
+partition_by = "brand"
+order_by = ["-sold"]
+include = ["title", "sold", "count"]
+"#;
+
+const BRAND_MARGINS: &str = r#"
+kind = "aggregate"
+aggregates.margin = "2 * sum(lines.quantity) + count"
+[[sources]]
+table = "orders"
+for_each = "lines"
+join.product = { table = "products", on = { "$key" = "lines.product_id" } }
+join.lines = { table = "lines", on = { order_id = "id" }, many = true }
+where = "has(doc.product)"
+partition_by = "product.brand"
 "#;

@@ -34,16 +34,21 @@ impl Tables {
             ShopView::Referrals => self.each(USERS, |key, user| self.referral(key, user)),
             ShopView::Totals => self.totals(),
             ShopView::BrandDays => self.brand_days(),
+            ShopView::ProductSales => self.each(PRODUCTS, |key, product| self.product_sales(key, &product)),
+            ShopView::BrandMargins => self.brand_margins(),
         }
     }
 
     fn demand(&self) -> Documents {
-        let lines = self.each(LINES, |_, line| Some((tag(&line["product_id"])?, summable(line)?)));
+        let lines = self.each(LINES, |_, line| Some((tag(&line["product_id"])?, line)));
         let row = |(product, lines): (String, Vec<Value>)| {
             let quantities = || numbers(&lines, "/quantity");
+            // A text sorts after all numbers, and adds nothing to a sum.
+            let text = lines.iter().map(|line| &line["quantity"]).find(|quantity| quantity.is_string()).cloned();
             let row = json!({
                 "product_id": product, "lines": lines.len(), "sold": quantities().sum::<u64>(),
-                "least": quantities().min(), "most": quantities().max(),
+                "least": quantities().min().map(Value::from).or(text.clone()),
+                "most": text.or(quantities().max().map(Value::from)),
             });
             (format!("{{{product}}}"), row)
         };
@@ -88,7 +93,7 @@ impl Tables {
         let lines = self.each(LINES, |_, line| {
             let line = self.with_order(line)?;
             let state = tag(&line["order"]["state"]).filter(|state| state != "test")?;
-            Some(((state, tag(&line["product_id"])), summable(line)?))
+            Some(((state, tag(&line["product_id"])), line))
         });
 
         let mut rows = Documents::new();
@@ -118,7 +123,7 @@ impl Tables {
         let lines: Vec<Value> = self.each(LINES, |_, line| {
             let mut line = self.with_order(line)?;
             line["buyer"] = self.join_by_key(USERS, &line["order"]["user_id"])?.clone();
-            summable(line)
+            Some(line)
         });
         let row = json!({
             "lines": lines.len(), "sold": numbers(&lines, "/quantity").sum::<u64>(),
@@ -132,9 +137,8 @@ impl Tables {
         let orders: Vec<_> = self.each(ORDERS, |_, order| {
             let mut amounts = Vec::new();
             for line in self.lines_of(&order) {
-                let product = self.join_by_key(PRODUCTS, &line["product_id"])?;
-                if !product.is_null() {
-                    let amount = product["price"].as_u64()? * line["quantity"].as_u64()?;
+                if let Some(product) = self.join_by_key(PRODUCTS, &line["product_id"]).filter(|it| !it.is_null()) {
+                    let amount = product["price"].as_u64()? * line["quantity"].as_u64().unwrap_or(0);
                     amounts.push(((tag(&product["brand"])?, order["day"].as_u64()?), amount));
                 }
             }
@@ -145,6 +149,31 @@ impl Tables {
             let revenue: u64 = amounts.iter().sum();
             let row = json!({"brand": brand, "day": day, "items": amounts.len(), "revenue": revenue});
             (format!("{{{brand}}}:{}/{day}", ordering(day, false)), row)
+        };
+        grouped(orders.concat()).map(row).collect()
+    }
+
+    fn product_sales(&self, key: &str, product: &Value) -> Option<(String, Value)> {
+        let lines: Vec<Value> = self.each(LINES, |_, line| (line["product_id"] == key).then_some(line));
+        let sold = numbers(&lines, "/quantity").sum();
+        let row = json!({"title": product["title"], "sold": sold, "count": lines.len()});
+        Some((format!("{{{}}}:{}/{key}", tag(&product["brand"])?, ordering(sold, true)), row))
+    }
+
+    fn brand_margins(&self) -> Documents {
+        let orders: Vec<_> = self.each(ORDERS, |_, order| {
+            let mut lines = Vec::new();
+            for line in self.lines_of(&order) {
+                let product = self.join_by_key(PRODUCTS, &line["product_id"])?;
+                lines.extend(tag(&product["brand"]).map(|brand| (brand, line)));
+            }
+            Some(lines)
+        });
+
+        let row = |(brand, lines): (String, Vec<Value>)| {
+            let row =
+                json!({"brand": brand, "margin": 2 * numbers(&lines, "/quantity").sum::<u64>() + lines.len() as u64});
+            (format!("{{{brand}}}"), row)
         };
         grouped(orders.concat()).map(row).collect()
     }
@@ -196,10 +225,6 @@ fn matches(one: &Value, other: &Value) -> bool {
 fn only(document: &Value, fields: &[&str]) -> Value {
     let kept = fields.iter().filter_map(|&field| Some((field, document.get(field)?.clone())));
     if document.is_object() { kept.collect() } else { Value::Null }
-}
-
-fn summable(line: Value) -> Option<Value> {
-    line["quantity"].is_number().then_some(line)
 }
 
 fn grouped<K: Ord, T>(members: Vec<(K, T)>) -> impl Iterator<Item = (K, Vec<T>)> {

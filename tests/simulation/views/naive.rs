@@ -87,12 +87,22 @@ pub fn is_bad(document: &[u8]) -> bool {
     !left_out && !document.is_number() && document.get("user").is_none()
 }
 
-/// Encodes a positive integer as hex digits that sort like numbers: type, sign, position of the point, digits, end.
+/// The hidden rows that count this many bad documents.
+pub fn omissions(bad: usize) -> Rows {
+    let rows = [("", format!(r#"{{"documents":{bad},"values":0}}"#)), ("\u{1}t", format!("{bad} {bad} 0"))];
+    let rows = rows.map(|(rest, value)| (format!("{{\u{1}omitted0}}{rest}").into(), value.into()));
+    rows.into_iter().filter(|_| bad > 0).collect()
+}
+
+/// Encodes an integer as hex digits that sort like numbers: type, sign, position of the point, digits, end.
 pub fn ordering(number: u64, descending: bool) -> String {
     let digits = number.to_string();
     let mut bytes = vec![0x30, 3, 0x80, 0, 0, u8::try_from(digits.len()).expect("few digits")];
     bytes.extend(digits.trim_end_matches('0').bytes().map(|digit| digit - b'0' + 1));
     bytes.push(0);
+    if number == 0 {
+        bytes = vec![0x30, 2];
+    }
     bytes.iter().map(|byte| format!("{:02x}", if descending { !byte } else { *byte })).collect()
 }
 

@@ -212,10 +212,12 @@ fn wanted(plan: &ViewPlan, versions: &Versions) -> BTreeMap<&'static str, Wanted
         let of_them = now.iter().filter(|(key, document)| tables.contains(&table_of(key)) && naive::is_bad(document));
         of_them.count()
     };
-    let wanted = |rows, tables| Wanted { rows, bad: bad(tables) };
-    let extra = plan
-        .extra()
-        .map(|extra| Wanted { rows: extra.rows(&now), bad: if plan.has_stock() { 0 } else { bad(&[ORDERS]) } });
+    let wanted = |mut rows: naive::Rows, tables| {
+        rows.extend(naive::omissions(bad(tables)));
+        Wanted { rows, bad: bad(tables) }
+    };
+    // An order without a user has no items either, which is not bad.
+    let extra = plan.extra().map(|extra| Wanted { rows: extra.rows(&now), bad: 0 });
     [
         (BY_USER, wanted(naive::by_user(&now), &[ORDERS])),
         (STATS, wanted(naive::stats(&now), &[ORDERS])),
