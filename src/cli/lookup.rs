@@ -8,7 +8,7 @@ use trivet_client::Table;
 
 use super::data::{PageAges, ReadArgs};
 use super::render;
-use super::scan::{FilterArgs, NO_ROW_PASSES};
+use super::scan::{FilterArgs, NO_ROW_PASSES, print_warnings};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{output, text};
@@ -59,7 +59,7 @@ pub struct Args {
 
 fn parse_condition(condition: &str) -> Result<FieldTest, String> {
     let test = condition.parse::<FieldTest>().map_err(|error| error.message)?;
-    if matches!(test.comparison, Comparison::NotEqual | Comparison::Present | Comparison::Absent) {
+    if test.has_list() || matches!(test.comparison, Comparison::NotEqual | Comparison::Present | Comparison::Absent) {
         return Err("--where takes only =, <, <=, > and >=: use --filter for other tests".to_owned());
     }
     Ok(test)
@@ -69,7 +69,6 @@ fn parse_condition(condition: &str) -> Result<FieldTest, String> {
 pub async fn lookup(args: Args, global: &Global) -> Ended {
     let cursor = args.page.as_deref().map(text::unhex).transpose().map_err(Stop::usage)?;
     let view = args.reading.apply_to(&global.connect().await?.table(&*args.view));
-    let has_text = args.conditions.iter().any(|condition| condition.operand.starts_with(b"\""));
     let request = Lookup { partition: args.partition, conditions: args.conditions };
     let mut scan = view.scan_with(ScanRequest {
         bounds: ScanBounds::from(request.clone()).filter(args.filtering.tests.clone()),
@@ -101,6 +100,7 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
         }
     }
 
+    print_warnings(&scan);
     if args.count && global.json() {
         say!("{}", serde_json::json!({"count": count}));
     } else if args.count {
@@ -119,8 +119,6 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
             && let Some(meant) = other_spelling(&view, &request).await
         {
             eprintln!("no rows; numbers count as they are written: did you mean {meant}?");
-        } else if has_text {
-            eprintln!("no rows; a text or a day matches no field that holds a number");
         } else if !args.count && !global.json() {
             eprintln!("no rows");
         }
@@ -192,7 +190,9 @@ mod tests {
                 Ok(FieldTest { path: path.into(), comparison, operand: operand.into() })
             );
         }
-        for wrong in ["amount", "= 1", "a =", "a != 1", "a => 1", "a <> 1", "a == 'b'", "a = b and c > 1", "a=b&&c>1"] {
+        for wrong in
+            ["amount", "= 1", "a =", "a != 1", "a => 1", "a <> 1", "a == 'b'", "a = b and c > 1", "a=b&&c>1", "a in 1"]
+        {
             assert!(parse_condition(wrong).is_err(), "{wrong}");
         }
     }

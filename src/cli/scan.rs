@@ -19,13 +19,13 @@ const PAGE_ROWS: usize = 1_000;
 const VALUE_WIDTH: usize = 80;
 
 /// Printed instead of the rows if a filter leaves none.
-pub const NO_ROW_PASSES: &str = "no rows pass the filter; a number never matches a text such as \"12.50\"";
+pub const NO_ROW_PASSES: &str = "no rows pass the filter";
 
 /// The filter of a scan or a lookup.
 #[derive(Clone, Debug, clap::Args)]
 pub struct FilterArgs {
-    /// Only documents that pass a test such as 'total > 100', 'status != paid', 'coupon present' or 'coupon absent'; may
-    /// be repeated. The nodes still read the other rows
+    /// Only documents that pass a test such as 'total > 100', 'status != paid', 'status in paid,shipped', 'coupon
+    /// present' or 'coupon absent'; may be repeated. In a list, any element can pass. The nodes still read the other rows
     #[arg(long = "filter", value_name = "CONDITION", value_parser = parse_filter)]
     pub tests: Vec<FieldTest>,
 }
@@ -33,8 +33,13 @@ pub struct FilterArgs {
 fn parse_filter(text: &str) -> Result<FieldTest, String> {
     let test = text.parse::<FieldTest>().map_err(|error| error.message)?;
     parse_path(&test.path).map_err(|_| "a list index follows a dot and counts from 0, such as items.0")?;
-    document::check_test(&test).map_err(|error| error.message)?;
+    document::check_filter_test(&test).map_err(|error| error.message)?;
     Ok(test)
+}
+
+/// Prints the warnings of a scan or a lookup that has ended.
+pub fn print_warnings(scan: &trivet_client::Scan) {
+    scan.warnings().iter().for_each(|warning| eprintln!("warning: {warning}"));
 }
 
 /// The range of keys to read.
@@ -169,6 +174,7 @@ pub async fn scan(args: Scan, global: &Global) -> Ended {
         }
     }
 
+    print_warnings(&scan);
     if args.count {
         if global.json() {
             say!("{}", serde_json::json!({"count": count}));

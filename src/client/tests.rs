@@ -874,7 +874,7 @@ impl Digits {
         let count = keys.len() as u64;
         let rows = if scan.count_only { vec![] } else { keys.into_iter().map(row).collect() };
         let header = header(node, shard.id.0);
-        Act::Answer(Ok(Response::Page(Answer { header, body: Page { rows, count, cursor, view_keys: None } })))
+        Act::Answer(Ok(Response::Page(Answer { header, body: Page { rows, count, cursor, ..Page::default() } })))
     }
 
     async fn client(&self) -> Client {

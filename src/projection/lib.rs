@@ -64,6 +64,7 @@ mod projector;
 mod recompute;
 mod related;
 mod replacement;
+mod row_shape;
 mod sample;
 mod source;
 mod source_expressions;
@@ -88,7 +89,7 @@ pub use definition::{
 pub use effect::{Effect, RowChange, coalesce};
 pub use fetch::{FetchPage, Fetcher, row_too_large};
 pub use key::{CUT_KEY, VIEW_KEY_BYTES_MAX, hidden_prefix, hides, tag_of_text, tag_of_values, values_of_tag};
-pub use lookup::KeyFormat;
+pub use lookup::{KeyFormat, TypeProbe};
 pub use omissions::Omissions;
 pub use owner::OwnerPath;
 pub use preview::Preview;
@@ -96,6 +97,7 @@ pub use projector::{Derived, Projected, Projector};
 pub use recompute::Recompute;
 pub use related::{Fetch, Join};
 pub use replacement::{ReplacementRisks, ReplacementSample};
+pub use row_shape::RowShape;
 pub use sample::{ChangeCost, MatchFindings, SampleLimits, SampleRead, Sampler, ViewCost, ViewSample};
 pub use source::{OrderBy, PartitionValue, Source};
 pub use steps::{

@@ -5,6 +5,7 @@
 
 use bytes::Bytes;
 use serde_json::value::RawValue;
+use trivet_base::document::JsonTypes;
 use trivet_base::types::{Comparison, Edition, Error, FieldTest, Lookup, Reason, Result, ViewKey, percent_decoded};
 
 use super::definition::{Definition, Kind};
@@ -38,6 +39,23 @@ struct SourceFormat {
     /// Each path of `order_by` as the name of a JSON field, with its colon.
     names: Vec<String>,
     has_elements: bool,
+}
+
+/// The ranges of keys that show whether a condition of a lookup has the type of its field. They lie in the rows that the
+/// conditions on the earlier fields select.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct TypeProbe {
+    /// The field, as the condition names it.
+    pub path: String,
+    /// The place of the field in `order_by`.
+    pub place: usize,
+    /// The type of the operand, which is not null.
+    pub operand_type: JsonTypes,
+    /// The keys in which the field has this type.
+    pub of_operand_type: (Bytes, Bytes),
+    /// The keys in which the field is not null.
+    pub with_value: (Bytes, Bytes),
 }
 
 impl KeyFormat {
@@ -123,6 +141,48 @@ impl KeyFormat {
             return Err(Error::invalid(text));
         }
         Ok(([&*prefix, &*start].concat().into(), (prefix + &end).into()))
+    }
+
+    /// One probe for each field that a valid lookup compares with a value, in the order of `order_by`.
+    pub fn type_probes(&self, lookup: &Lookup) -> Result<Vec<TypeProbe>> {
+        let mut prefix = format!("{{{}}}", lookup.tag());
+        let mut probes = Vec::new();
+        for place in 0..self.common {
+            let Some(test) = lookup.conditions.iter().find(|test| self.place_of(&test.path) == Some(place)) else {
+                break;
+            };
+            let descending = self.sources[0].order_by[place].descending;
+            let operand = encoded_operand(test, descending, self.edition)?;
+            prefix.push(':');
+
+            let operand_type = JsonTypes::of(&test.operand);
+            if operand_type != JsonTypes::NULL {
+                let keys =
+                    |start: &str, end: &str| (format!("{prefix}{start}").into(), format!("{prefix}{end}").into());
+                let null = ordering(&Scalar::Nothing, descending).unwrap_or_default();
+                let kind = &operand[..1];
+                probes.push(TypeProbe {
+                    path: test.path.clone(),
+                    place,
+                    operand_type,
+                    of_operand_type: keys(kind, &format!("{kind}{PAST}")),
+                    with_value: if descending { keys("", &null) } else { keys(&(null + PAST), PAST) },
+                });
+            }
+            prefix.push_str(&operand);
+        }
+        Ok(probes)
+    }
+
+    /// The type of the `order_by` value at a place in the key of a visible row.
+    pub fn type_in_key(&self, key: &[u8], place: usize) -> Option<JsonTypes> {
+        let after_tag = key.iter().position(|&byte| byte == b'}')? + 1;
+        let values = key[after_tag..].split(|&byte| byte == b'/' || byte == SPELLING_START).next()?;
+        let value = values.split(|&byte| byte == b':').nth(place + 1)?;
+
+        let mut json = Vec::new();
+        write_json(value, self.sources.first()?.order_by.get(place)?.descending, None, &mut json)?;
+        Some(JsonTypes::of(&json))
     }
 
     /// The place of a field in `order_by`. Sources may have different names for the field at one place.
@@ -392,6 +452,25 @@ mod tests {
             let mut keys: Vec<Bytes> = keys.filter(|key| start <= *key && *key < end).collect();
             keys.sort();
             prop_assert_eq!(format.decode(keys.iter())?, expected.collect::<Vec<_>>());
+        }
+    }
+
+    #[test]
+    fn type_probes_select_the_rows_with_the_type_of_the_operand_and_those_with_any_value() {
+        for order_by in [["a", "b"], ["-a", "-b"]] {
+            let definition = definition("rekeyed", &[ordered_by("t", &order_by)]);
+            let projector = Projector::compile(&definition, Edition::NEWEST).expect("a definition");
+            let format = KeyFormat::of(&definition);
+            let probes = format.type_probes(&Lookup::of(["u"]).above("b", 9).equal("a", Value::Null)).expect("probes");
+            let [probe] = &probes[..] else { panic!("null has no type to probe: {probes:?}") };
+
+            for value in [json!(null), json!(true), json!(-1), json!("x"), json!("2030-01-01T12:00:00+02:00")] {
+                let key = &keys_of(&projector, 0, b"k:1", &json!({"user": "u", "b": value}))[0];
+                let is_in = |(start, end): &(Bytes, Bytes)| start <= key && key < end;
+                assert_eq!(is_in(&probe.of_operand_type), value.is_number(), "{value}");
+                assert_eq!(is_in(&probe.with_value), !value.is_null(), "{value}");
+                assert_eq!(format.type_in_key(key, probe.place), Some(JsonTypes::of(value.to_string().as_bytes())));
+            }
         }
     }
 

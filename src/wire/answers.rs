@@ -160,6 +160,8 @@ impl TryFrom<Response> for v1::ScanResponse {
             rows: rows.collect(),
             count: body.count,
             cursor: body.cursor,
+            warnings: body.warnings,
+            provisional_warnings: body.provisional_warnings,
         })
     }
 }
@@ -240,13 +242,14 @@ impl TryFrom<v1::ScanResponse> for Response {
     type Error = Error;
 
     fn try_from(answer: v1::ScanResponse) -> Result<Response> {
-        let rows = answer.rows.into_iter().map(|row| Row {
+        let v1::ScanResponse { header, rows, count, cursor, warnings, provisional_warnings } = answer;
+        let rows = rows.into_iter().map(|row| Row {
             key: row.key,
             timestamp: Timestamp(row.version),
             value: row.value,
             expires_ms: row.expires_ms,
         });
-        let body = Page { rows: rows.collect(), count: answer.count, cursor: answer.cursor, view_keys: None };
-        Ok(Response::Page(Answer { header: decode_header(answer.header)?, body }))
+        let body = Page { rows: rows.collect(), count, cursor, view_keys: None, warnings, provisional_warnings };
+        Ok(Response::Page(Answer { header: decode_header(header)?, body }))
     }
 }

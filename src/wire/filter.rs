@@ -3,25 +3,24 @@
 //! They have methods of their own, which a node of an older release refuses. It would ignore a new field, and return all
 //! rows.
 
-use trivet_base::document;
+use trivet_base::document::{FILTER_TESTS_MAX, check_filter_test};
 use trivet_base::types::{Error, FieldTest, Request, Result, ScanRequest};
 
 use super::proto::v1::{self, call::Call};
 use super::questions::{Question, encode_scan};
 use super::writes::{encode_field_test, field_test};
 
-/// Maximum number of tests of a filter. Each runs for every examined row.
-const TESTS_MAX: usize = 16;
 /// Maximum number of bytes of the paths and operands of a filter.
 const BYTES_MAX: usize = 4 << 10;
 
 /// Refuses a filter that is too large, or has an invalid test.
 pub(super) fn check_filter(tests: &[FieldTest]) -> Result<()> {
-    if tests.len() > TESTS_MAX || tests.iter().map(FieldTest::bytes).sum::<usize>() > BYTES_MAX {
-        let text = format!("a filter has at most {TESTS_MAX} tests, with {BYTES_MAX} bytes together: shorten it");
+    if tests.len() > FILTER_TESTS_MAX || tests.iter().map(FieldTest::bytes).sum::<usize>() > BYTES_MAX {
+        let text =
+            format!("a filter has at most {FILTER_TESTS_MAX} tests, with {BYTES_MAX} bytes together: shorten it");
         return Err(Error::invalid(text));
     }
-    tests.iter().try_for_each(document::check_test)
+    tests.iter().try_for_each(check_filter_test)
 }
 
 impl Question for v1::FilteredScanRequest {
@@ -86,11 +85,11 @@ mod tests {
         let test = FieldTest::compare("total", Comparison::Greater, 100);
         for bounds in [ScanBounds::Prefix("p".into()), Lookup::all().into()] {
             let scan = |tests| ScanRequest { bounds: bounds.clone().filter(tests), rows_max: 5, ..Default::default() };
-            let longest = scan(vec![test.clone(); TESTS_MAX]);
+            let longest = scan(vec![test.clone(); FILTER_TESTS_MAX]);
             assert_eq!(received(&longest), Ok(Request::Scan(longest)));
 
             for wrong in [
-                vec![test.clone(); TESTS_MAX + 1],
+                vec![test.clone(); FILTER_TESTS_MAX + 1],
                 vec![FieldTest::compare("a", Comparison::Equal, "x".repeat(BYTES_MAX))],
                 vec![FieldTest::compare("a", Comparison::Less, true)],
                 vec![FieldTest::compare("a..b", Comparison::Equal, 1)],

@@ -64,8 +64,8 @@ impl TryFrom<Response> for v1::LookupResponse {
     type Error = Error;
 
     fn try_from(response: Response) -> Result<v1::LookupResponse> {
-        let Response::Page(Answer { header, body: Page { rows, count, cursor, view_keys: Some(keys) } }) = response
-        else {
+        let Response::Page(Answer { header, body }) = response else { return Err(bad_response("not a page")) };
+        let Page { rows, count, cursor, view_keys: Some(keys), warnings, provisional_warnings } = body else {
             return Err(bad_response("not a page of a lookup"));
         };
 
@@ -78,7 +78,8 @@ impl TryFrom<Response> for v1::LookupResponse {
             version: row.timestamp.0,
             key: row.key,
         });
-        Ok(v1::LookupResponse { header: Some(encode_header(header)), rows: rows.collect(), count, cursor })
+        let header = Some(encode_header(header));
+        Ok(v1::LookupResponse { header, rows: rows.collect(), count, cursor, warnings, provisional_warnings })
     }
 }
 
@@ -86,13 +87,14 @@ impl TryFrom<v1::LookupResponse> for Response {
     type Error = Error;
 
     fn try_from(answer: v1::LookupResponse) -> Result<Response> {
-        let rows = answer.rows.into_iter().map(|row| {
+        let v1::LookupResponse { header, rows, count, cursor, warnings, provisional_warnings } = answer;
+        let rows = rows.into_iter().map(|row| {
             let v1::ViewRow { order_by, source, source_key, element, value, version, key } = row;
             let row = Row { key, timestamp: Timestamp(version), value: Some(value), expires_ms: None };
             (row, ViewKey { order_by, source, source_key, element })
         });
         let (rows, keys) = rows.unzip();
-        let body = Page { rows, count: answer.count, cursor: answer.cursor, view_keys: Some(keys) };
-        Ok(Response::Page(Answer { header: decode_header(answer.header)?, body }))
+        let body = Page { rows, count, cursor, view_keys: Some(keys), warnings, provisional_warnings };
+        Ok(Response::Page(Answer { header: decode_header(header)?, body }))
     }
 }

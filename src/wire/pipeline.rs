@@ -391,7 +391,7 @@ mod tests {
         let row = (bytes(), timestamp(), prop::option::of(bytes()), prop::option::of(any::<u64>()))
             .prop_map(|(key, timestamp, value, expires_ms)| Row { key, timestamp, value, expires_ms });
         let page = (prop::collection::vec(row, 0..4), any::<u64>(), prop::option::of(bytes()))
-            .prop_map(|(rows, count, cursor)| Page { rows, count, cursor, view_keys: None });
+            .prop_map(|(rows, count, cursor)| Page { rows, count, cursor, ..Page::default() });
         prop_oneof![
             prop::collection::vec(value, 1..4).prop_map(Response::Values),
             (header(), outcome).prop_map(|(header, body)| Response::Written(Answer { header, body })),

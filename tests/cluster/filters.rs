@@ -16,12 +16,13 @@ use crate::load::connect;
 /// The tests of a filter, and their meaning.
 type FilterModel = (&'static [&'static str], fn(&Value) -> bool);
 
-const FILTERS: [FilterModel; 6] = [
+const FILTERS: [FilterModel; 7] = [
     (&["total > 100"], |row| row["total"].as_f64() > Some(100.0)),
     (&["total = 37.0"], |row| row["total"] == 37),
     (&["total >= 20", "to.city != Bonn"], |row| row["total"].as_f64() >= Some(20.0) && row["to"]["city"] != "Bonn"),
     (&["to.city < C"], |row| row["to"]["city"].as_str().is_some_and(|city| city < "C")),
     (&["to absent"], |row| row.is_object() && row.get("to").is_none()),
+    (&["to.city in Bonn,Köln"], |row| row["to"]["city"] == "Bonn" || row["to"]["city"] == "Köln"),
     (&["total < 0"], |_| false),
 ];
 
@@ -163,6 +164,104 @@ async fn a_filtered_scan_continues_after_empty_pages_and_obeys_refusals() {
         }
     })
     .await;
+}
+
+/// The warnings of all pages of a scan of `t`. The nodes take turns, so the evidence travels between them.
+async fn warnings_by_http(cluster: &Cluster, query: &str) -> Vec<String> {
+    let mut warnings = Vec::new();
+    let mut cursor = String::new();
+    for node in (1..=3).cycle().take(1_000) {
+        let request = format!("GET /v1/tables/t/rows?{query}&cursor={cursor}");
+        let page = ask(cluster.node(node).http, &request, &[], b"").await.json();
+        assert!(page["rows"].is_array(), "{request}: {page}");
+        warnings.extend(page["warnings"].as_array().into_iter().flatten().map(Value::to_string));
+
+        let Some(next) = page["cursor"].as_str() else { return warnings };
+        next.clone_into(&mut cursor);
+    }
+    panic!("the scan {query} does not end");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_filter_gets_one_warning_if_no_row_of_any_page_or_shard_could_answer_it() {
+    let cluster = Cluster::relaxed(3).await;
+    cluster.create_hash_table("t", 4).await;
+    let table = connect(&cluster).await.table("t");
+    let order = |number: usize| match number {
+        17 => json!({"at": "soon", "coupon": "x", "items": [{"id": "cup"}, {"id": "tea"}]}),
+        _ => json!({"at": number, "total": "5.00", "items": []}),
+    };
+    try_join_all((0..40).map(|number| table.put(format!("{number}"), order(number).to_string())))
+        .await
+        .expect("written");
+
+    for (test, count, warning) in [
+        ("coupon != y", 40, None),
+        ("at != later", 40, None),
+        ("items.id = tea", 1, None),
+        ("cupon != y", 40, Some("no examined row has the field cupon")),
+        ("items.name = tea", 0, Some("no examined row has the field items.name")),
+        ("total > 1", 0, Some("total holds texts in the examined rows, but is compared with a number")),
+    ] {
+        let check = |warnings: &[String]| {
+            assert_eq!(warnings.len(), usize::from(warning.is_some()), "{test}: {warnings:?}");
+            assert!(warning.is_none_or(|warning| warnings[0].contains(warning)), "{test}: {warnings:?}");
+        };
+        for reverse in [false, true] {
+            let request = ScanRequest { rows_max: 1, reverse, ..ScanRequest::default() };
+            let mut scan = table.scan_with(request).filter(tests(&[test]));
+            let mut found = 0;
+            while let Some(page) = scan.next_page().await.expect("a page") {
+                found += page.body.count;
+            }
+            assert_eq!(found, count, "{test}");
+            check(scan.warnings());
+            let query = format!("limit=2&reverse={reverse}&filter={}", encoded(test.as_bytes()));
+            check(&warnings_by_http(&cluster, &query).await);
+        }
+
+        let printed = cluster.trivet(&["scan", "t", "--filter", test, "--count", "-ojson"]);
+        check(&printed.err.lines().map(str::to_owned).collect::<Vec<_>>());
+        assert_eq!(printed.json()["count"], count, "{test}");
+    }
+
+    let stopped = cluster.trivet(&["scan", "t", "--filter", "cupon != y", "--limit", "1"]);
+    assert_eq!(stopped.err.matches("warning: no examined row").count(), 1, "{stopped:?}");
+    // The only row with a coupon lies beyond the bounds.
+    assert_eq!(warnings_by_http(&cluster, "prefix=2&filter=coupon%3Dx").await.len(), 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_view_warns_of_filters_and_conditions_that_cannot_work_and_a_missing_match_is_absent() {
+    let cluster = Cluster::of(1).await;
+    let definition = "name = 'mine'\nkind = 'rekeyed'\nshards = 1\n[[sources]]\ntable = 'orders'\n\
+        partition_by = 'user'\norder_by = ['day', 'rank']\ninclude = ['id', 'line', 'note']\n\
+        join.line = { table = 'lines', on = { order = 'id' } }";
+    let client = shop(&cluster, "mine", definition).await;
+    let ranked = json!({"id": 7, "user": 1, "day": 3, "rank": "a", "note": null});
+    client.table("orders").put("7", ranked.to_string()).await.expect("written");
+
+    for (arguments, count, warning) in [
+        (&["1", "--filter", "line absent"][..], 6, ""),
+        (&["1", "--filter", "line = null"], 6, ""),
+        (&["1", "--filter", "line present"], 1, ""),
+        (&["1", "--filter", "note present"], 1, ""),
+        (&["1", "--filter", "day != 1"], 7, "the rows of mine have no field day, only id, line, note:"),
+        (&["nobody", "--filter", "day = 1"], 0, "no field day"),
+        (&["1", "--filter", "line.sum > 1"], 0, "no examined row has the field line.sum"),
+        (&["1", "--where", "day > 3"], 0, ""),
+        (&["nobody", "--where", "day > a"], 0, ""),
+        (&["1", "--where", "day > 2026-03-01"], 0, "day holds numbers in this partition, but is compared with a text"),
+        (&["1", "--where", "day = 3", "--where", "rank > a"], 0, ""),
+        (&["1", "--where", "day = 3", "--where", "rank = 1"], 0, "rank holds texts in this partition"),
+    ] {
+        let printed = cluster.trivet(&[&["lookup", "mine", "--count", "-ojson"], arguments].concat());
+        assert_eq!(printed.err.lines().count(), usize::from(!warning.is_empty()), "{arguments:?}: {printed:?}");
+        assert!(printed.err.contains(warning), "{arguments:?}: {printed:?}");
+        assert_eq!(printed.json()["count"], count, "{arguments:?}");
+    }
 }
 
 /// Six orders of the user 1, on three days. Only the fourth has a line.

@@ -1,4 +1,4 @@
-//! Tests one field of a document.
+//! Tests one field of a document, for the conditions of writes.
 
 use std::cmp::Ordering;
 use std::rc::Rc;
@@ -44,27 +44,6 @@ pub fn tested_fields(tests: &[&FieldTest], document: &Bytes) -> Vec<TestedField>
     fields_at(&paths, &path_tree_of(&paths), document)
 }
 
-/// Maps a text to the text by which it is compared. `None` compares the text itself.
-type SortText = fn(&str) -> Option<String>;
-
-/// For each document, whether it passes all tests. Parses each test once, and scans each document once.
-///
-/// Two texts are compared by their `sort_text`, where they have one.
-pub fn pass_all(tests: &[FieldTest], documents: &[Bytes], sort_text: SortText) -> Vec<bool> {
-    let Ok(operands) = tests.iter().map(parse).collect::<Result<Vec<_>, String>>() else {
-        return vec![false; documents.len()];
-    };
-    let paths: Vec<_> = tests.iter().map(|test| path::steps(&test.path).unwrap_or_default()).collect();
-    let path_tree = path_tree_of(&paths);
-
-    let mut verdicts = Vec::with_capacity(documents.len());
-    for document in documents {
-        let mut cases = tests.iter().zip(&operands).zip(fields_at(&paths, &path_tree, document));
-        verdicts.push(cases.all(|((test, operand), field)| satisfies(&field, test.comparison, operand, sort_text)));
-    }
-    verdicts
-}
-
 fn path_tree_of(paths: &[Vec<String>]) -> Rc<PathTree<'_>> {
     let remaining = paths.iter().enumerate().map(|(number, steps)| RemainingPath { number, steps, removes: false });
     PathTree::new(remaining.collect())
@@ -87,14 +66,14 @@ fn fields_at<'a>(paths: &'a [Vec<String>], path_tree: &Rc<PathTree<'a>>, documen
 
 /// Like [`holds`], for the field that [`tested_fields`] has found for this test.
 pub fn passes(test: &FieldTest, field: &TestedField) -> bool {
-    parse(test).is_ok_and(|operand| satisfies(field, test.comparison, operand, |_| None))
+    parse(test).is_ok_and(|operand| satisfies(field, test.comparison, operand))
 }
 
-fn satisfies(field: &TestedField, comparison: Comparison, operand: &[u8], sort_text: SortText) -> bool {
+fn satisfies(field: &TestedField, comparison: Comparison, operand: &[u8]) -> bool {
     let order = match field {
         TestedField::NoDocument => return false,
         TestedField::Absent | TestedField::Container => None,
-        TestedField::Scalar(json) => compare(json, operand, sort_text),
+        TestedField::Scalar(json) => compare(json, operand),
     };
 
     match comparison {
@@ -112,14 +91,19 @@ fn satisfies(field: &TestedField, comparison: Comparison, operand: &[u8], sort_t
 /// Checks a test, and returns its operand without white space.
 fn parse(test: &FieldTest) -> Result<&[u8], String> {
     path::steps(&test.path).map_err(|cause| format!("the path {cause}"))?;
-    if matches!(test.comparison, Comparison::Present | Comparison::Absent) {
-        if !test.operand.is_empty() {
+    check_operand(test.comparison, &test.operand).map(Option::unwrap_or_default)
+}
+
+/// Checks an operand, and returns it without white space. `None` if the comparison takes none.
+pub(super) fn check_operand(comparison: Comparison, operand: &[u8]) -> Result<Option<&[u8]>, String> {
+    if matches!(comparison, Comparison::Present | Comparison::Absent) {
+        if !operand.is_empty() {
             return Err("a test for presence or absence takes no operand".to_owned());
         }
-        return Ok(&[]);
+        return Ok(None);
     }
 
-    let operand = scan::single_value(&test.operand, 0)
+    let operand = scan::single_value(operand, 0)
         .ok_or("the operand must be a JSON number, a text in quotes, true, false or null")?;
     let number = Number::parse(operand);
     if number.is_some_and(|number| !number.is_comparable()) {
@@ -127,21 +111,16 @@ fn parse(test: &FieldTest) -> Result<&[u8], String> {
     }
 
     let has_order = number.is_some() || operand.starts_with(b"\"");
-    if !has_order && !matches!(test.comparison, Comparison::Equal | Comparison::NotEqual) {
+    if !has_order && !matches!(comparison, Comparison::Equal | Comparison::NotEqual) {
         return Err("true, false and null have no order: test them for equality".to_owned());
     }
-    Ok(operand)
+    Ok(Some(operand))
 }
 
 /// `None` if the two values have no order.
-fn compare(field: &[u8], operand: &[u8], sort_text: SortText) -> Option<Ordering> {
+fn compare(field: &[u8], operand: &[u8]) -> Option<Ordering> {
     if field.starts_with(b"\"") && operand.starts_with(b"\"") {
-        let [field, operand] = [field, operand].map(|json| {
-            let text = scan::decode_string(json);
-            let sorted = std::str::from_utf8(&text).ok().and_then(sort_text);
-            sorted.map_or(text, |sorted| sorted.into_bytes().into())
-        });
-        return Some(field.cmp(&operand));
+        return Some(scan::decode_string(field).cmp(&scan::decode_string(operand)));
     }
 
     match (Number::parse(field), Number::parse(operand)) {

@@ -12,23 +12,38 @@
 //!
 //! One scan checks a document and finds the fields of all changes or tests. Only the removal of a name that an object
 //! repeats scans the rest of that object again. Apart from the result, the memory depends on the paths alone.
+//!
+//! Filters of scans share the scanner, but no log entry contains them, so their rules can grow: `filter` runs the tests
+//! (`predicate`), and `evidence` finds those that cannot work.
 
 mod compare;
+mod evidence;
+mod filter;
+mod json_types;
 mod number;
 mod patch;
 mod path;
 mod path_tree;
+mod predicate;
 mod scan;
 #[cfg(test)]
 mod tests;
 mod tree;
 
-pub use compare::{TestedField, check_test, holds, pass_all, passes, tested_fields};
+pub use compare::{TestedField, check_test, holds, passes, tested_fields};
+pub use evidence::Evidence;
+pub use filter::{RowFilter, pass_all};
+pub use json_types::JsonTypes;
 pub use number::Number;
 pub use patch::{check_change, check_changes, patched};
+pub use predicate::{Predicate, check_filter_test};
 
 /// Maximum number of changes in one patch.
 pub const CHANGES_MAX: usize = 128;
+/// Maximum number of tests of a filter. Each runs for every examined row.
+pub const FILTER_TESTS_MAX: usize = 16;
+/// Maximum number of values of one test with `in`.
+pub const FILTER_VALUES_MAX: usize = 100;
 /// Maximum number of objects and lists that are nested in a document, including the document itself.
 pub const DEPTH_MAX: usize = 128;
 /// Maximum number of steps of a path.

@@ -1,5 +1,6 @@
 //! Pins the results and messages of patches and tests, and compares them with a naive model.
 
+mod filters;
 mod naive;
 mod one_scan;
 

@@ -7,13 +7,15 @@
 use bytes::{BufMut, Bytes};
 
 use super::Layout;
-use crate::types::{Error, Partitioning, Reason, Result, ScanBounds, Timestamp};
+use crate::types::{Error, FieldTest, Partitioning, Reason, Result, ScanBounds, Timestamp};
 
 const FORMAT: u8 = 1;
 /// The memory that [`fingerprint`] reserves for the table and the bounds of a scan.
 const FINGERPRINTED_BYTES_USUAL: usize = 128;
 /// Begins a [`CursorCut`]. No encoded key contains these bytes.
 const CUT_MARK: &[u8] = b"\0\0cut\0\0";
+/// Begins a [`CursorEvidence`]. No encoded key contains these bytes.
+const EVIDENCE_MARK: &[u8] = b"\0\0seen\0\0";
 
 /// A position in a scan.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,6 +60,7 @@ impl ScanCursor {
         }
 
         let next = CursorCut::split_off(next).map_or(next, |(key, _)| key);
+        let next = CursorEvidence::split_off(next).map_or(next, |(key, _)| key);
         let plan = layout.scan_range(bounds.unfiltered())?;
         if !plan.ranges.iter().any(|(start, end)| &start[..] <= next && next <= &end[..]) {
             return refuse("points outside of the scan");
@@ -84,12 +87,8 @@ impl CursorCut {
 
     /// Adds the cut to an encoded cursor without one.
     pub fn add_to(self, cursor: &[u8]) -> Bytes {
-        let mut out = cursor[..cursor.len().saturating_sub(4)].to_vec();
-        out.put_slice(CUT_MARK);
-        out.put_u64(self.version.0);
-        out.put_u64(self.source_complete_ms.unwrap_or(0));
-        out.put_u32(crc32fast::hash(&out));
-        out.into()
+        let complete_ms = self.source_complete_ms.unwrap_or(0);
+        extended(cursor, &[CUT_MARK, &self.version.0.to_be_bytes(), &complete_ms.to_be_bytes()])
     }
 
     fn split_off(body: &[u8]) -> Option<(&[u8], CursorCut)> {
@@ -101,6 +100,54 @@ impl CursorCut {
         };
         Some((body.strip_suffix(CUT_MARK)?, cut))
     }
+}
+
+/// What the earlier pages have met at the paths of a filter. It follows the key, and comes before a [`CursorCut`]. A node
+/// of 0.5 would take it for a part of the key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct CursorEvidence {
+    /// The checksum of the tests, because the filter may change between pages.
+    filter: u32,
+    seen: [u8; 16],
+}
+
+impl CursorEvidence {
+    /// The encoded evidence of a filter with these tests.
+    pub fn new(tests: &[FieldTest], seen: [u8; 16]) -> CursorEvidence {
+        let mut filter = crc32fast::Hasher::new();
+        for test in tests {
+            for part in [test.path.as_bytes(), &[0, test.comparison as u8], &test.operand, &[0]] {
+                filter.update(part);
+            }
+        }
+        CursorEvidence { filter: filter.finalize(), seen }
+    }
+
+    /// The evidence that an encoded cursor has for these tests. [`ScanCursor::decode`] checks the cursor.
+    pub fn in_cursor(cursor: &[u8], tests: &[FieldTest]) -> Option<[u8; 16]> {
+        let (body, _checksum) = cursor.split_last_chunk::<4>()?;
+        let (_, evidence) = CursorEvidence::split_off(CursorCut::split_off(body).map_or(body, |(body, _)| body))?;
+        (evidence == CursorEvidence::new(tests, evidence.seen)).then_some(evidence.seen)
+    }
+
+    /// Adds the evidence to an encoded cursor that has only a key.
+    pub fn add_to(self, cursor: &[u8]) -> Bytes {
+        extended(cursor, &[EVIDENCE_MARK, &self.filter.to_be_bytes(), &self.seen])
+    }
+
+    fn split_off(body: &[u8]) -> Option<(&[u8], CursorEvidence)> {
+        let (body, seen) = body.split_last_chunk()?;
+        let (body, filter) = body.split_last_chunk()?;
+        Some((body.strip_suffix(EVIDENCE_MARK)?, CursorEvidence { filter: u32::from_be_bytes(*filter), seen: *seen }))
+    }
+}
+
+/// An encoded cursor with further parts before its checksum.
+fn extended(cursor: &[u8], parts: &[&[u8]]) -> Bytes {
+    let mut out = cursor[..cursor.len().saturating_sub(4)].to_vec();
+    parts.iter().for_each(|part| out.put_slice(part));
+    out.put_u32(crc32fast::hash(&out));
+    out.into()
 }
 
 /// Identifies a scan by the keys that it visits. Page size, filter, counting and freshness may change between pages.
@@ -171,6 +218,23 @@ mod tests {
             let cursor = ScanCursor { next };
             let bytes = cursor.encode(&layout(), &ScanBounds::All, true);
             assert_eq!(ScanCursor::decode(&bytes, &layout(), &ScanBounds::All, true), Ok(cursor));
+        }
+    }
+
+    #[test]
+    fn a_cursor_carries_evidence_for_one_filter_beside_its_key_and_its_cut() {
+        let [tests, other] = ["a = 1", "a != 1"].map(|test| [test.parse().expect("a test")]);
+        let cursor = ScanCursor { next: layout().table_range().1 };
+        let plain = cursor.encode(&layout(), &ScanBounds::All, true);
+        assert_eq!(CursorEvidence::in_cursor(&plain, &tests), None);
+
+        let cut = CursorCut { version: Timestamp(9), source_complete_ms: None };
+        let doubting = CursorEvidence::new(&tests, [7; 16]).add_to(&plain);
+        for (bytes, cut) in [(cut.add_to(&doubting), Some(cut)), (doubting, None)] {
+            assert_eq!(ScanCursor::decode(&bytes, &layout(), &ScanBounds::All, true).as_ref(), Ok(&cursor));
+            assert_eq!(CursorCut::in_cursor(&bytes), cut);
+            assert_eq!(CursorEvidence::in_cursor(&bytes, &tests), Some([7; 16]));
+            assert_eq!(CursorEvidence::in_cursor(&bytes, &other), None);
         }
     }
 

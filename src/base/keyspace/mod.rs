@@ -49,7 +49,7 @@ mod view;
 mod watermarks;
 
 pub use changes_cursor::{CHANGES_CURSOR_BYTES_MAX, ChangesCursor, Part};
-pub use cursor::{CursorCut, ScanCursor};
+pub use cursor::{CursorCut, CursorEvidence, ScanCursor};
 pub use endings::{ID_DIGITS, beside, ending_in_slot, slot_of_partition};
 pub use layout::Layout;
 pub use ranges::{KeyRange, SlotRange};

@@ -19,6 +19,9 @@ const SIGNS: [(&str, Comparison); 7] = [
     (">", Comparison::Greater),
 ];
 
+/// The first characters of the signs.
+const SIGN_STARTS: [char; 4] = ['=', '<', '>', '!'];
+
 /// Bounds with at least one test. [`ScanBounds::filter`] creates them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -31,6 +34,9 @@ pub struct FilteredBounds {
 impl ScanBounds {
     /// Selects only the rows that pass all these tests, and those of earlier calls. A value that is no JSON object
     /// passes no test. The nodes still read all rows within the bounds. Needs feature level 4.
+    ///
+    /// From level 5 on, a path also leads into lists: a comparison passes if any element passes, and `!=` if no element
+    /// is equal. A test that cannot work gives a [warning](super::Page::warnings).
     pub fn filter(self, tests: impl IntoIterator<Item = FieldTest>) -> ScanBounds {
         let tests: Vec<FieldTest> = self.tests().iter().cloned().chain(tests).collect();
         if tests.is_empty() {
@@ -62,18 +68,36 @@ impl FieldTest {
         FieldTest { path: path.to_owned(), comparison, operand: operand.into().to_string().into() }
     }
 
+    /// Passes if the field equals one of at most 100 values. Only for filters; needs feature level 5.
+    pub fn one_of(path: &str, values: impl IntoIterator<Item = impl Into<serde_json::Value>>) -> FieldTest {
+        FieldTest::compare(path, Comparison::Equal, values.into_iter().collect::<serde_json::Value>())
+    }
+
+    /// Passes where [`FieldTest::one_of`] fails.
+    pub fn none_of(path: &str, values: impl IntoIterator<Item = impl Into<serde_json::Value>>) -> FieldTest {
+        FieldTest { comparison: Comparison::NotEqual, ..FieldTest::one_of(path, values) }
+    }
+
+    /// Whether the operand is a list, which makes `Equal` mean `in`, and `NotEqual` mean `not in`.
+    pub fn has_list(&self) -> bool {
+        self.operand.trim_ascii_start().starts_with(b"[")
+    }
+
     /// The number of bytes of the path and the operand.
     pub fn bytes(&self) -> usize {
         self.path.len() + self.operand.len()
     }
 }
 
-/// Parses `total > 100`, `status != paid`, `coupon present` or `coupon absent`. An operand is JSON if it can be, and a
-/// text otherwise.
+/// Parses `total > 100`, `status != paid`, `status in paid,shipped`, `status not in ["paid"]`, `coupon present` or
+/// `coupon absent`. An operand is JSON if it can be, and a text otherwise.
 impl FromStr for FieldTest {
     type Err = Error;
 
     fn from_str(text: &str) -> Result<FieldTest> {
+        if let Some((path, comparison, values)) = split_membership(text) {
+            return Ok(FieldTest { path: path.to_owned(), comparison, operand: list_of(values)? });
+        }
         let Some((path, comparison, value)) = split_test(text) else {
             return Err(Error::invalid(format!(
                 "'{text}' is no condition: write a field, a sign and a value, such as 'total > 100'"
@@ -81,13 +105,53 @@ impl FromStr for FieldTest {
         };
 
         let operand = value.map(operand_of).transpose()?.unwrap_or_default();
-        Ok(FieldTest { path: path.to_owned(), comparison, operand })
+        let test = FieldTest { path: path.to_owned(), comparison, operand };
+        if test.has_list() {
+            return Err(Error::invalid(
+                "a sign takes one value: for several, write a filter like 'status in paid,sent'",
+            ));
+        }
+        Ok(test)
     }
+}
+
+/// The path, the comparison and the values of a test with `in` or `not in`.
+fn split_membership(text: &str) -> Option<(&str, Comparison, &str)> {
+    let (path, rest) = split_word(text)?;
+    let (comparison, rest) = match split_word(rest)? {
+        ("not", rest) => (Comparison::NotEqual, rest),
+        _ => (Comparison::Equal, rest),
+    };
+    let ("in", values) = split_word(rest)? else { return None };
+
+    // The name of a field can have blanks, as in `time in days > 5`.
+    let is_comparison = text.contains(SIGN_STARTS) && !values.starts_with(['[', '"']);
+    (!is_comparison && !path.contains(SIGN_STARTS)).then_some((path, comparison, values))
+}
+
+fn split_word(text: &str) -> Option<(&str, &str)> {
+    text.trim().split_once(char::is_whitespace).map(|(word, rest)| (word, rest.trim_start()))
+}
+
+/// The JSON list of the values after `in`.
+fn list_of(values: &str) -> Result<Bytes> {
+    let is_list = |json: &String| serde_json::from_str::<Vec<IgnoredAny>>(json).is_ok();
+    if let Some(list) = [values.to_owned(), format!("[{values}]")].into_iter().find(is_list) {
+        return Ok(list.into());
+    }
+
+    // Brackets or a stray comma would become a part of a text, and silently match nothing.
+    let values: Vec<&str> = values.split(',').map(str::trim).collect();
+    if values.iter().any(|value| value.is_empty() || value.starts_with(['(', '[', '{'])) {
+        return Err(Error::invalid(r#"write the values of `in` like paid,shipped or like ["paid","shipped"]"#));
+    }
+    let operands = values.into_iter().map(operand_of).collect::<Result<Vec<_>>>()?;
+    Ok([b"[", &operands.join(&b',')[..], b"]"].concat().into())
 }
 
 /// The path, the comparison and the value of a test.
 fn split_test(text: &str) -> Option<(&str, Comparison, Option<&str>)> {
-    let Some(sign_at) = text.find(['=', '<', '>', '!']) else {
+    let Some(sign_at) = text.find(SIGN_STARTS) else {
         // More words are likely a sentence, such as `coupon is absent`, which would silently match every row.
         return match text.split_whitespace().collect::<Vec<_>>()[..] {
             [path, "present"] => Some((path, Comparison::Present, None)),
@@ -127,10 +191,15 @@ mod tests {
             ("state = absent", "state", Comparison::Equal, r#""absent""#),
             ("coupon absent", "coupon", Comparison::Absent, ""),
             ("lines.1 present", "lines.1", Comparison::Present, ""),
+            ("status in paid, 7,\"8\"", "status", Comparison::Equal, r#"["paid",7,"8"]"#),
+            (r#"url  not in ["a=b", "c,d"]"#, "url", Comparison::NotEqual, r#"["a=b", "c,d"]"#),
+            (r#"city in "Bad Ems, Lahn""#, "city", Comparison::Equal, r#"["Bad Ems, Lahn"]"#),
+            ("time in days > 5", "time in days", Comparison::Greater, "5"),
         ] {
             assert_eq!(text.parse(), Ok(FieldTest { path: path.into(), comparison, operand: operand.into() }));
         }
-        for wrong in ["", "absent", "a is absent", "!a", "a ! 1", "a !== 1", "a > 1 and b < 2"] {
+        let lists = ["a in", "a in (1,2)", "a in [b,c]", "a in b,", "a in b c", "a in 'b'", "a = [1]", "a is in b"];
+        for wrong in ["", "absent", "a is absent", "!a", "a ! 1", "a !== 1", "a > 1 and b < 2"].iter().chain(&lists) {
             assert!(wrong.parse::<FieldTest>().is_err(), "{wrong}");
         }
     }

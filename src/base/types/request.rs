@@ -307,6 +307,11 @@ pub struct Page {
     pub cursor: Option<Bytes>,
     /// In a page of a lookup: the decoded key of each row.
     pub view_keys: Option<Vec<ViewKey>>,
+    /// Why the filter or the conditions of the lookup cannot work as written. One page of the scan has each warning.
+    pub warnings: Vec<String>,
+    /// Warnings that hold for all rows which the scan has examined so far. A later page can disprove them, so report them
+    /// only if the scan stops here. The last page has none, because they have become `warnings`.
+    pub provisional_warnings: Vec<String>,
 }
 
 /// A request for one page of changes.

@@ -389,7 +389,7 @@ impl Table {
         self.page(&request, Anchor::Page(asked)).await
     }
 
-    /// Counts the keys within the bounds. Each page has its own deadline.
+    /// Counts the keys within the bounds. Each page has its own deadline. Logs the [warnings](Scan::warnings) of a filter.
     pub async fn count(&self, bounds: ScanBounds) -> Result<u64> {
         let mut scan = self.scan_with(ScanRequest { bounds, count_only: true, ..ScanRequest::default() });
         let mut count = 0;

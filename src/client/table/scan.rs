@@ -13,6 +13,8 @@ use crate::Table;
 /// occur if nodes read many rows that the bounds or a filter exclude.
 /// For example, a prefix that does not contain a whole tag requires a scan of the whole hash table.
 const EMPTY_PAGES_MAX: u32 = 1_000_000;
+/// Maximum number of warnings that a scan keeps and logs.
+const WARNINGS_MAX: usize = 64;
 
 /// A scan in progress. The rows of a range table are ordered by key. Those of a hash table are ordered by slot, and by
 /// key within a slot.
@@ -23,6 +25,7 @@ pub struct Scan {
     left: Option<u64>,
     done: bool,
     empty_pages: u32,
+    warnings: Vec<String>,
 }
 
 impl Scan {
@@ -30,7 +33,7 @@ impl Scan {
         if request.level == ReadLevel::default() {
             request.level = table.level_of_scan();
         }
-        Scan { table, request, left: None, done: false, empty_pages: 0 }
+        Scan { table, request, left: None, done: false, empty_pages: 0, warnings: Vec::new() }
     }
 
     /// Returns at most this many rows in total.
@@ -80,7 +83,24 @@ impl Scan {
         if let Some(left) = &mut self.left {
             *left = left.saturating_sub(rows);
         }
+        self.note_warnings(&page.body);
         Ok(Some(page))
+    }
+
+    /// Why the filter, or the conditions of the lookup, cannot work as written. The list is complete when the scan has
+    /// reached its end or its limit. The scan also logs each warning once, with `tracing` at the level `WARN`.
+    pub fn warnings(&self) -> &[String] {
+        &self.warnings
+    }
+
+    fn note_warnings(&mut self, page: &Page) {
+        let provisional = if self.left == Some(0) { &page.provisional_warnings[..] } else { &[] };
+        for warning in page.warnings.iter().chain(provisional) {
+            if self.warnings.len() < WARNINGS_MAX && !self.warnings.contains(warning) {
+                tracing::warn!(table = self.table.name(), "{warning}");
+                self.warnings.push(warning.clone());
+            }
+        }
     }
 
     /// The position at which the next page starts. None before the first page and after the last.

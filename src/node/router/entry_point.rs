@@ -42,11 +42,11 @@ use super::catalog::Confirmations;
 use super::cuts::KnownCuts;
 use super::fetch::Fetchers;
 use super::freshness::{Freshness, ReachedLevel};
-use super::lookup::KeyFormats;
 use super::metrics::RequestCounters;
 use super::names::AtFence;
 use super::routing::{Context, RoutePolicy, Routed, Routing, copies_may_answer};
 use super::source_age::{is_fed, learn_source_age, source_age};
+use super::view_formats::ViewFormats;
 use crate::membership::Member;
 use crate::replicas::Fitness;
 use crate::transactions::Transactions;
@@ -62,7 +62,7 @@ pub struct Router {
     pub(super) routing: Arc<Routing>,
     pub(super) freshness: Arc<Freshness>,
     pub(super) limits: Limits,
-    pub(super) key_formats: KeyFormats,
+    pub(super) view_formats: ViewFormats,
     pub(super) fetchers: Fetchers,
     pub(super) fitness: Arc<Fitness>,
     pub(super) transactions: Arc<Transactions>,
@@ -76,7 +76,7 @@ pub struct Router {
 }
 
 trivet_base::thread_safe!(
-    Router: member, routing, freshness, limits, key_formats, fitness, transactions, requests, reading_bytes,
+    Router: member, routing, freshness, limits, view_formats, fitness, transactions, requests, reading_bytes,
     unknown_tables, catalog, cuts, fetchers
 );
 
@@ -100,7 +100,7 @@ impl Router {
             reading_bytes: AtomicUsize::new(0),
             unknown_tables: Mutex::default(),
             catalog: Confirmations::default(),
-            key_formats: KeyFormats::default(),
+            view_formats: ViewFormats::default(),
             fetchers: Fetchers::default(),
             cuts: KnownCuts::default(),
         }
@@ -493,7 +493,7 @@ fn page_of_history(mut rows: Vec<Row>, cursor: Option<Bytes>, bytes_max: usize) 
         }
         None => cursor,
     };
-    Page { count: rows.len() as u64, rows, cursor, view_keys: None }
+    Page { count: rows.len() as u64, rows, cursor, ..Page::default() }
 }
 
 /// The error for a response that does not belong to the request.

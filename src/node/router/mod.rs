@@ -12,7 +12,8 @@
 //! - `cached`: gets that a local leader answers together, from memory.
 //! - `budget`: limits the memory of reads of many keys.
 //! - `paging`: scans, page by page; `changes`: the changes of a table, page by page.
-//! - `lookup`: scans of a view that select rows by their values; `selection`: which rows a page shows.
+//! - `lookup`: scans of a view that select rows by their values; `selection`: which rows a page shows;
+//!   `filtering`: its filter, with the warnings; `view_formats`: the keys and fields of each view.
 //! - `freshness`: the age of a replica of a view, and the wait until it is fresh enough for a read; `newest`: the
 //!   newest versions of the view's sources; `view_proofs`: whether a replica has reached them; `view_spans`: which of
 //!   them need no update of the replica; `view_recovery`: whether it may show writes that the sources have lost.
@@ -42,6 +43,7 @@ mod cuts;
 mod entry_point;
 mod feeding;
 mod fetch;
+mod filtering;
 mod freshness;
 mod local_views;
 mod lookup;
@@ -57,6 +59,7 @@ mod source_cuts;
 mod source_versions;
 mod survey;
 mod view_cuts;
+mod view_formats;
 mod view_lags;
 mod view_proofs;
 mod view_recovery;

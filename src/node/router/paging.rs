@@ -14,8 +14,8 @@ use trivet_base::keyspace::{ScanCursor, SlotRange, scanned_in_view};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Wait, waiting};
 use trivet_base::types::{
-    Answer, Error, Header, Level, Page, ReadLevel, Reason, Request, Response, Result, ScanBounds, ScanRequest,
-    ShardDescriptor, ShardId, TableId,
+    Answer, Header, Page, ReadLevel, Reason, Request, Response, Result, ScanBounds, ScanRequest, ShardDescriptor,
+    ShardId,
 };
 use trivet_shard::{PageRequest, Served, Shard, ShardPage};
 
@@ -33,10 +33,8 @@ impl Router {
         scan: ScanRequest,
         context: Context,
     ) -> Result<Answer<Page>> {
-        let layout = &entry.layout;
         let (mut unread, mut selection) = self.begin_page(entry, &scan)?;
         let is_stored = *scan.bounds.unfiltered() == ScanBounds::Stored;
-        let cursor_at = |next: Bytes| ScanCursor { next }.encode(layout, &scan.bounds, scan.reverse);
 
         let mut page = Page::default();
         let mut header: Option<Header> = None;
@@ -64,8 +62,9 @@ impl Router {
                 self.scan_replica(entry.clone(), shard, descriptor, request.clone(), is_stored, context)
             };
             let (first, last) = if scan.reverse { (&end, &start) } else { (&start, &end) };
-            let remote =
-                || Request::Scan(ScanRequest { cursor: Some(cursor_at(first.clone())), level, ..scan.clone() });
+            let remote = || {
+                Request::Scan(ScanRequest { cursor: Some(selection.cursor_at(first.clone())), level, ..scan.clone() })
+            };
 
             let policy = RoutePolicy {
                 any_replica: copies_may_answer(level, scan.any_replica),
@@ -94,7 +93,8 @@ impl Router {
                     served.body
                 }
                 // The other node has built a complete page, including the cursor.
-                Routed::There(Response::Page(answer)) => {
+                Routed::There(Response::Page(mut answer)) => {
+                    selection.add_warnings(&mut answer.body, false);
                     return Ok(Answer {
                         header: after_empty_pages(answer.header, header, has_cuts),
                         body: answer.body,
@@ -112,7 +112,8 @@ impl Router {
             }
         }
 
-        page.cursor = unread.position().map(cursor_at);
+        page.cursor = unread.position().map(|next| selection.cursor_at(next));
+        selection.add_warnings(&mut page, true);
         if page.count == 0 && planted::is(Bug::EmptyPageEndsScan) {
             page.cursor = None;
         }
@@ -139,11 +140,8 @@ impl Router {
             Some(bytes) => Some(ScanCursor::decode(bytes, layout, &scan.bounds, scan.reverse)?.next),
             None => None,
         };
-        if !scan.bounds.tests().is_empty() {
-            self.check_filter(entry)?;
-        }
-
-        let selection = PageSelection::new(scan, layout, scanned.filter, is_view, &self.limits);
+        let filter = self.page_filter(entry, scan)?;
+        let selection = PageSelection::new(scan, layout, scanned.filter, filter, is_view, &self.limits);
         Ok((UnreadRanges::new(scanned.ranges, scan.reverse, begun), selection))
     }
 
@@ -184,15 +182,6 @@ impl Router {
             shard.scan(descriptor.epoch, request, context.deadline).await?
         };
         Ok(self.aged(served, reached))
-    }
-
-    /// Checks that a scan of this table may have a filter.
-    fn check_filter(&self, entry: &TableEntry) -> Result<()> {
-        // The service hides the hashes of credentials only in the answer. Comparisons would reveal them.
-        if entry.descriptor.id == TableId::SYSTEM {
-            return Err(Error::invalid("the system table takes no filter: select its rows by prefix"));
-        }
-        self.member.directory().level().level.require(Level::FILTERS, "filters")
     }
 }
 

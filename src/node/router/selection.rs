@@ -4,11 +4,12 @@
 //! read that leaves nothing makes the next one longer, so a small limit does not slow down a search.
 
 use bytes::Bytes;
-use trivet_base::document;
-use trivet_base::keyspace::{Filter, Layout};
+use trivet_base::keyspace::{Filter, Layout, ScanCursor};
 use trivet_base::types::{Limits, Page, Result, Row, ScanRequest};
 use trivet_projection as projection;
 use trivet_shard::ShardPage;
+
+use super::filtering::PageFilter;
 
 /// Maximum number of reads for one page.
 const READS_MAX: usize = 16;
@@ -24,6 +25,7 @@ pub(super) struct PageSelection<'a> {
     scan: &'a ScanRequest,
     layout: &'a Layout,
     keys: Option<Filter>,
+    filter: Option<Box<PageFilter<'a>>>,
     is_view: bool,
     /// Maximum number of rows in the page.
     shown_max: usize,
@@ -42,6 +44,7 @@ impl<'a> PageSelection<'a> {
         scan: &'a ScanRequest,
         layout: &'a Layout,
         keys: Option<Filter>,
+        filter: Option<Box<PageFilter<'a>>>,
         is_view: bool,
         limits: &Limits,
     ) -> PageSelection<'a> {
@@ -50,6 +53,7 @@ impl<'a> PageSelection<'a> {
             scan,
             layout,
             keys,
+            filter,
             is_view,
             shown_max,
             read_rows_max: limits.page_rows_max,
@@ -84,15 +88,15 @@ impl<'a> PageSelection<'a> {
             return Ok(read.next);
         }
 
-        let verdicts = self.verdicts(&read);
         page.rows.reserve(if self.scan.count_only { 0 } else { read.rows.len().min(self.shown_max) });
         let mut last_shown = None;
-        for (place, (encoded, version)) in read.rows.into_iter().enumerate() {
-            if verdicts.as_ref().is_some_and(|verdicts| !verdicts[place]) {
-                continue;
-            }
+        for (encoded, version) in read.rows {
             let key = self.layout.decode_shared(&encoded)?;
             if !self.shows_key(&key) {
+                continue;
+            }
+            // The filter comes second, because its warnings must reveal nothing about rows beyond the bounds.
+            if self.filter.as_mut().is_some_and(|filter| !filter.passes(version.value.as_deref().unwrap_or_default())) {
                 continue;
             }
             if page.count == self.shown_max as u64 {
@@ -114,6 +118,22 @@ impl<'a> PageSelection<'a> {
         Ok(read.next)
     }
 
+    /// The cursor at which the scan continues with this encoded key.
+    pub(super) fn cursor_at(&self, next: Bytes) -> Bytes {
+        let cursor = ScanCursor { next }.encode(self.layout, &self.scan.bounds, self.scan.reverse);
+        match &self.filter {
+            Some(filter) => filter.extend(cursor),
+            None => cursor,
+        }
+    }
+
+    /// See [`PageFilter::add_warnings`].
+    pub(super) fn add_warnings(&self, page: &mut Page, is_own: bool) {
+        if let Some(filter) = &self.filter {
+            filter.add_warnings(page, is_own);
+        }
+    }
+
     /// Subtracts a read from the budget, and sets the length of the next one.
     fn charge(&mut self, read: &ShardPage) {
         let sizes = read.rows.iter().map(|(key, version)| key.len() + version.value.as_ref().map_or(0, Bytes::len));
@@ -128,13 +148,6 @@ impl<'a> PageSelection<'a> {
         }
     }
 
-    /// For each row, whether it passes the filter. `None` without a filter.
-    fn verdicts(&self, read: &ShardPage) -> Option<Vec<bool>> {
-        let tests = Some(self.scan.bounds.tests()).filter(|tests| !tests.is_empty())?;
-        let values = read.rows.iter().map(|(_, version)| version.value.clone().unwrap_or_default());
-        Some(document::pass_all(tests, &values.collect::<Vec<_>>(), projection::sort_text))
-    }
-
     fn shows_key(&self, key: &[u8]) -> bool {
         let is_hidden = self.is_view && projection::hides(key);
         !is_hidden && self.keys.as_ref().is_none_or(|keys| keys.matches(key))
@@ -143,7 +156,7 @@ impl<'a> PageSelection<'a> {
 
 #[cfg(test)]
 mod tests {
-    use trivet_base::types::{Partitioning, ScanBounds, TableId, Timestamp};
+    use trivet_base::types::{Level, Partitioning, ScanBounds, TableId, Timestamp};
     use trivet_storage::mvcc::Version;
 
     use super::*;
@@ -155,7 +168,8 @@ mod tests {
         let rows_that_fit = limits.page_bytes_max / value.len();
         let row = (layout.encode(key), Version { timestamp: Timestamp(1), value: Some(value), expires_ms: None });
         let scan = ScanRequest { bounds, rows_max: 1, ..ScanRequest::default() };
-        let mut selection = PageSelection::new(&scan, &layout, None, true, &limits);
+        let filter = PageFilter::new(&scan, None, Level::NEWEST).expect("a filter");
+        let mut selection = PageSelection::new(&scan, &layout, None, Some(Box::new(filter)), true, &limits);
 
         let mut page = Page::default();
         let mut reads = Vec::new();

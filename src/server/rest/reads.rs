@@ -31,6 +31,10 @@ struct JsonPage<'a> {
     rows: Vec<JsonRow<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     cursor: Option<String>,
+    #[serde(skip_serializing_if = "<[String]>::is_empty")]
+    warnings: &'a [String],
+    #[serde(skip_serializing_if = "<[String]>::is_empty")]
+    provisional_warnings: &'a [String],
 }
 
 impl<'a> RowRead<'a> {
@@ -115,7 +119,8 @@ impl<'a> RowRead<'a> {
 
         let rows = answer.rows.iter().map(JsonRow::from).collect();
         let cursor = answer.cursor.as_deref().map(show_cursor);
-        let response = Json(JsonPage { rows, cursor }).into_response();
+        let (warnings, provisional_warnings) = (&answer.warnings, &answer.provisional_warnings);
+        let response = Json(JsonPage { rows, cursor, warnings, provisional_warnings }).into_response();
         let source = answer.header.unwrap_or_default();
         let lifetime = self.lifetime(&source, answer.rows.iter().filter_map(|row| row.expires_ms).min());
         Ok(with_freshness_headers(response, &source, lifetime))

@@ -58,7 +58,7 @@ fn echo(request: Request, value: Option<&Bytes>) -> Response {
             let cursor = (to < ROWS).then(|| Bytes::from(to.to_string()));
             Response::Page(Answer {
                 header: header(),
-                body: Page { rows: (from..to).map(row).collect(), count: to - from, cursor, view_keys: None },
+                body: Page { rows: (from..to).map(row).collect(), count: to - from, cursor, ..Page::default() },
             })
         }
         Request::Claim(_) => Response::Claimed(Answer { header: header(), body: Default::default() }),

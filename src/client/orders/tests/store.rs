@@ -369,7 +369,7 @@ impl State {
             bytes += cell.value.len();
             rows.push(Row { key, timestamp: cell.timestamp, value: Some(cell.value), expires_ms: cell.expires_ms });
         }
-        Ok(Answer { header: self.header(), body: Page { count: rows.len() as u64, rows, cursor, view_keys: None } })
+        Ok(Answer { header: self.header(), body: Page { count: rows.len() as u64, rows, cursor, ..Page::default() } })
     }
 }
 

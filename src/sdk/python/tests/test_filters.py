@@ -71,3 +71,47 @@ def test_groups_are_looked_up_without_a_partition(db: trivet.Client, table: triv
         {"name": f"{name}_view", "kind": "aggregate", "shards": 1, "sources": sources, "aggregates": {"n": "count"}}
     )
     assert [row.json for row in view.lookup(where=[("day", ">", 1)])] == [{"day": 2, "n": 2}, {"day": 3, "n": 1}]
+
+
+def test_filters_enter_lists_and_have_in(table: trivet.Table, caplog: pytest.LogCaptureFixture) -> None:
+    for key, status, items in (("1", "paid", ["tea", "cup"]), ("2", "shipped", ["pot"]), ("3", "open", [])):
+        table.put(key, {"status": status, "items": [{"id": item} for item in items]})
+
+    assert table.count(filter=[("items.id", "==", "cup")]) == 1
+    assert table.count(filter=[("status", "in", {"paid", "shipped"})]) == 2
+    assert [row.key for row in table.scan(filter=[("items.id", "not in", ("tea", "pot"))])] == [b"3"]
+    assert caplog.messages == []
+
+    for operand in ("paid", 7):
+        with pytest.raises(TypeError, match="must be a list"):
+            table.count(filter=[("status", "in", operand)])
+    with pytest.raises(trivet.Invalid, match="use 'in'"):
+        table.count(filter=[("status", "==", ["paid"])])
+    with pytest.raises(trivet.Invalid, match="at most 100 values"):
+        table.count(filter=[("status", "in", range(101))])
+    with pytest.raises(ValueError, match="unknown operator"):
+        table.delete("1", where=[("status", "in", ["paid"])])
+
+
+def test_a_question_that_cannot_work_is_logged_once(
+    db: trivet.Client, name: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    table = db.create_table(name, shards=3)
+    for number in range(12):
+        table.put(str(number), {"user": "ana", "at": number, **({"coupon": "x"} if number == 7 else {})})
+    sources = [{"table": name, "partition_by": "user", "order_by": ["at"], "include": ["at"]}]
+    view = db.create_view({"name": f"{name}_view", "kind": "rekeyed", "shards": 1, "sources": sources})
+
+    def warning_of(found: object, expected: object) -> str:
+        [record] = caplog.records
+        assert (found, record.name, record.levelname) == (expected, "trivet", "WARNING")
+        caplog.clear()
+        return record.getMessage()
+
+    caplog.clear()
+    assert len(table.scan(filter=[("coupon", "!=", "y")]).all()) == 12
+    assert caplog.messages == []
+    assert "the field cupon" in warning_of(table.count(filter=[("cupon", "!=", "y")]), 12)
+    assert "the field cupon" in warning_of(len(table.scan(filter=[("cupon", "!=", "y")], limit=2).all()), 2)
+    assert "no field user, only at" in warning_of(view.lookup("ana", filter=[("user", "==", "ana")]).all(), [])
+    assert "at holds numbers" in warning_of(view.lookup("ana", where=[("at", ">", "2020-01-01")]).all(), [])

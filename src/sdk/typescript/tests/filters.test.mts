@@ -1,6 +1,6 @@
 // Filters, and views with joins, fetches and groups.
 
-import { deepEqual, equal, ok, rejects } from "node:assert/strict";
+import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -76,4 +76,43 @@ test("groups are looked up without a partition", async () => {
     { day: 2, n: 2 },
     { day: 3, n: 1 },
   ]);
+});
+
+test("filters enter lists and have in", async () => {
+  const table = await newTable();
+  await table.put("1", { status: "paid", items: [{ id: "tea" }, { id: "cup" }] });
+  await table.put("2", { status: "shipped", items: [{ id: "pot" }] });
+  await table.put("3", { status: "open", items: [] });
+
+  equal(await table.count({ filter: [["items.id", "=", "cup"]] }), 1);
+  equal(await table.count({ filter: [["status", "in", ["paid", "shipped"]]] }), 2);
+  const others = await table.scan({ filter: [["items.id", "not in", ["tea", "pot"]]] }).toArray();
+  deepEqual(documents(others), [{ status: "open", items: [] }]);
+
+  const withoutArray = ["status", "in", "paid"] as unknown as FieldTest;
+  await rejects(table.count({ filter: [withoutArray] }), TypeError);
+  await rejects(table.count({ filter: [["status", "=", ["paid"]]] }), Invalid);
+  await rejects(table.count({ filter: [["status", "in", range(101)]] }), /at most 100 values/);
+  await rejects(table.delete("1", { ifFields: [["status", "in", ["paid"]]] }), /a comparison/);
+});
+
+test("a question that cannot work gives one warning", async (t) => {
+  const { name } = await newTable({ shards: 3 });
+  const { remote, warnings } = warnedClient(t);
+  const table = remote.table(name);
+  for (const at of range(12)) await table.put(String(at), { user: "ana", at, ...(at === 7 && { coupon: "x" }) });
+  const sources = [{ table: name, partition_by: "user", order_by: ["at"], include: ["at"] }];
+  const view = remote.table((await db.createView({ name: unique("v"), kind: "rekeyed", shards: 1, sources })).name);
+
+  const warns = (found: number, expected: number, warning: RegExp): void => {
+    deepEqual([found, warnings.length], [expected, 1]);
+    match(warnings.pop() ?? "", warning);
+  };
+  equal((await table.scan({ filter: [["coupon", "!=", "y"]] }).toArray()).length, 12);
+  equal(warnings.length, 0);
+  const filter: FieldTest[] = [["cupon", "!=", "y"]];
+  warns(await table.count({ filter }), 12, /the field cupon/);
+  warns((await table.scan({ filter, limit: 2 }).toArray()).length, 2, /the field cupon/);
+  warns((await view.lookup("ana", { filter }).toArray()).length, 12, /no field cupon, only at/);
+  warns((await view.lookup("ana", { where: [["at", ">", "2020-01-01"]] }).toArray()).length, 0, /at holds numbers/);
 });

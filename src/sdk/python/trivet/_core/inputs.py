@@ -9,10 +9,11 @@ from collections.abc import Iterable
 from datetime import datetime, timedelta
 from decimal import Decimal, InvalidOperation
 from enum import Enum
-from typing import Final, TypeVar
+from typing import Final, Literal, TypeVar
 
 from trivet._core.documents import to_json
 from trivet._proto import kv
+from trivet.errors import Invalid
 
 T = TypeVar("T")
 
@@ -35,6 +36,7 @@ _TESTS = {
     ">": "greater",
     ">=": "greater_or_equal",
 }
+_MEMBERSHIPS = {"in": "equal", "not in": "not_equal"}
 
 
 class Omitted(Enum):
@@ -187,8 +189,8 @@ def money(name: str, given: object) -> str:
     raise ValueError(f"{name} must be an amount such as 12.50, with at most 12 digits and two decimal places")
 
 
-def field_tests(where: Where, name: str = "where") -> list[kv.FieldTest]:
-    """Tests of JSON fields, from tuples such as `("status", "==", "paid")`."""
+def field_tests(where: Where, name: Literal["where", "filter"] = "where") -> list[kv.FieldTest]:
+    """Tests of JSON fields, from tuples such as `("status", "==", "paid")`. Only a filter has `in` and `not in`."""
     tests = []
     for given in many(name, where):
         if not isinstance(given, (tuple, list)) or len(given) != 3:
@@ -200,9 +202,17 @@ def field_tests(where: Where, name: str = "where") -> list[kv.FieldTest]:
                 raise wrong_type("the operand of exists", "a bool", operand)
             test.present = operand
         elif operator in _TESTS:
+            # A node would read the list as the operand of `in`.
+            if name == "filter" and isinstance(operand, (list, tuple)):
+                raise Invalid(f"{operator} takes one value: for several, use 'in' or 'not in'")
             setattr(test, _TESTS[operator], to_json(operand))
+        elif name == "filter" and operator in _MEMBERSHIPS:
+            if not isinstance(operand, Iterable):
+                raise wrong_type(f"the operand of {operator}", "a list", operand)
+            setattr(test, _MEMBERSHIPS[operator], to_json(many(f"the operand of {operator}", operand)))
         else:
-            raise ValueError(f"unknown operator {operator!r}: use {', '.join(_TESTS)} or exists")
+            known = [*_TESTS, *_MEMBERSHIPS] if name == "filter" else _TESTS
+            raise ValueError(f"unknown operator {operator!r}: use {', '.join(known)} or exists")
         tests.append(test)
     return tests
 

@@ -18,6 +18,7 @@ from trivet._core.documents import as_read, parse_decimals, parse_verbatim, simp
 from trivet._core.inputs import OMITTED, Key, Omitted, Seconds, Where
 from trivet._core.options import Origin
 from trivet._core.retry import Backoff
+from trivet._core.scan_warnings import ScanWarnings
 from trivet._core.writes import Number
 from trivet._io.aio import runtime
 from trivet._proto import kv
@@ -344,15 +345,18 @@ class Table(Reader):
         """Lists the rows with a tag, with a prefix, or from `start` to before `end`; by default all.
 
         A range table is sorted by key, and a hash table only within a tag.
-        `filter` leaves only the documents that pass all its tests, such as `("total", ">", 100)`.
+        `filter` leaves only the documents that pass all its tests, such as `("total", ">", 100)` or
+        `("status", "in", ["paid", "shipped"])`. A test that cannot work gives a warning on the logger `trivet`.
         """
         request = kv.ScanRequest(table=self.name, reverse=reverse)
         inputs.set_bounds(request, tag, prefix, start, end)
         tests = inputs.field_tests(filter, "filter")
         method = methods.FILTERED_SCAN if tests else methods.SCAN
+        warnings = ScanWarnings(self.name)
 
         async def fetch(cursor: bytes, limit: int) -> tuple[list[Row], bytes | None]:
             page = await self._page(method, request, tests, cursor, limit)
+            warnings.log(page, limit)
             freshness = decode.age_of(page.header), page.header.degraded, decode.source_age_of(page.header)
             rows = [self._cores.row_json.apply(decode.row(row.key, row, *freshness)) for row in page.rows]
             return rows, page.cursor or None
@@ -373,9 +377,11 @@ class Table(Reader):
         inputs.set_bounds(request, tag, prefix, start, end)
         tests = inputs.field_tests(filter, "filter")
         method = methods.FILTERED_SCAN if tests else methods.SCAN
+        warnings = ScanWarnings(self.name)
 
         async def fetch(cursor: bytes, limit: int) -> tuple[list[int], bytes | None]:
             page = await self._page(method, request, tests, cursor, limit)
+            warnings.log(page, limit)
             return [page.count] if page.count else [], page.cursor or None
 
         return sum(await Pages(fetch, None).all())
@@ -404,9 +410,11 @@ class Table(Reader):
         )
         tests = inputs.field_tests(filter, "filter")
         method = methods.FILTERED_LOOKUP if tests else methods.LOOKUP
+        warnings = ScanWarnings(self.name)
 
         async def fetch(cursor: bytes, limit: int) -> tuple[list[ViewRow], bytes | None]:
             page = await self._page(method, request, tests, cursor, limit)
+            warnings.log(page, limit)
             rows = [self._cores.row_json.apply(decode.view_row(row, page.header)) for row in page.rows]
             return rows, page.cursor or None
 

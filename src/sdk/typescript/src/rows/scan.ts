@@ -2,7 +2,7 @@
 
 import * as check from "../check.js";
 import { failure, required } from "../errors.js";
-import type { FieldTestInit, ScanRequestInit, ScanResponse } from "../generated/messages.js";
+import type { FieldTestInit, LookupResponse, ScanRequestInit, ScanResponse } from "../generated/messages.js";
 import type { ReadOptions, Scope } from "../options.js";
 import { type PageOptions, Pages, pageSize } from "../pages.js";
 import { mapInParallel } from "../parallel.js";
@@ -12,7 +12,7 @@ import { type Revision, type Row, rowOrNull, ViewRow } from "./row.js";
 import type { Store } from "./store.js";
 import { toJson } from "./json.js";
 import type { Key } from "./values.js";
-import { type FieldTest, fieldTest } from "./writes.js";
+import { type FieldTest, fieldTest, filterTest } from "./writes.js";
 
 /** A scan of at most this many rows probably fills a page for a waiting user. Longer ones are bulk work. */
 const SHORT_SCAN_ROWS = 100;
@@ -37,7 +37,7 @@ export interface KeyRange {
 
 /** Selects rows by their fields. */
 export interface FilterOptions {
-  /** Only documents that pass all these tests. The nodes still read the other rows. */
+  /** Only documents that pass all these tests. The nodes still read the others. Warnings go to `onWarning`. */
   filter?: readonly FieldTest[] | undefined;
 }
 
@@ -77,7 +77,20 @@ function classed(scope: Scope, rows: number): Scope {
 }
 
 function filterOf(options: FilterOptions | undefined): FieldTestInit[] {
-  return check.list("filter", options?.filter ?? []).map(fieldTest);
+  return check.list("filter", options?.filter ?? []).map(filterTest);
+}
+
+/** Returns a function that reports each warning of one scan once. `left` is the number of rows that were still wanted. */
+function warningsOf(store: Store, table: string): (page: ScanResponse | LookupResponse, left: number) => void {
+  const reported: string[] = [];
+  return (page, left) => {
+    // A provisional warning holds only if no further page is read.
+    for (const warning of page.count < left ? page.warnings : [...page.warnings, ...page.provisionalWarnings]) {
+      if (reported.includes(warning)) continue;
+      reported.push(warning);
+      store.core.warn(new Error(`reading ${table}: ${warning}`));
+    }
+  };
 }
 
 async function scanPage(
@@ -105,8 +118,10 @@ export function scan<T>(store: Store, outer: Scope, table: string, options: Scan
   const reverse = check.optional(check.flag, "reverse", options?.reverse);
   const request = { ...boundsOf(options), filter: filterOf(options), reverse };
   const scope = classed(outer, options?.limit ?? Infinity);
+  const report = warningsOf(store, table);
   return new Pages(options, async (cursor, left) => {
     const page = await scanPage(store, scope, table, { ...request, cursor, limit: pageSize(left) });
+    report(page, left);
     const items = page.rows.map((row) =>
       store.rowOf<T>(table, row.key, { ...row, value: row.value ?? EMPTY }, page.header),
     );
@@ -122,9 +137,11 @@ export async function count(
   options: (KeyRange & FilterOptions) | undefined,
 ): Promise<number> {
   const request = { ...boundsOf(options), filter: filterOf(options), countOnly: true };
+  const report = warningsOf(store, table);
   let [sum, cursor] = [0, undefined as Buffer | undefined];
   do {
     const page = await scanPage(store, classed(scope, Infinity), table, { ...request, cursor });
+    report(page, Infinity);
     [sum, cursor] = [sum + page.count, page.cursor];
   } while (cursor);
   return sum;
@@ -150,6 +167,7 @@ export function lookup<T>(
   };
   const filter = filterOf(options);
   const scope = classed(outer, options?.limit ?? Infinity);
+  const report = warningsOf(store, table);
   return new Pages(options, async (cursor, left) => {
     const answer = await store.ladder.read(scope, table, {
       call: (level) => {
@@ -160,6 +178,7 @@ export function lookup<T>(
     });
     const page = required(answer.lookup, "page");
     store.noteView(table);
+    report(page, left);
     const items = page.rows.map((row) => store.core.rowJson.apply(new ViewRow<T>(row, page.header)));
     return { items, cursor: page.cursor };
   });

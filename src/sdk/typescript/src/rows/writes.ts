@@ -1,6 +1,7 @@
 // Conditions and operations: their public form, their checks, and their messages.
 
 import * as check from "../check.js";
+import { failure } from "../errors.js";
 import type { ConditionInit, FieldChangeInit, FieldTestInit, OperationInit } from "../generated/messages.js";
 import type { Core } from "../transport/core.js";
 import type { DecimalLike } from "./decimal.js";
@@ -8,9 +9,13 @@ import { toJson } from "./json.js";
 import type { Spelling } from "./spelling.js";
 import { encodeValue, type Key, type Value } from "./values.js";
 
-/** A test of a field of a JSON object, such as `["address.city", "=", "Bonn"]` or `["coupon", "absent"]`. */
+/**
+ * A test of a field of a JSON object, such as `["address.city", "=", "Bonn"]` or `["coupon", "absent"]`. Only a filter
+ * takes `in` and `not in`, with at most 100 values.
+ */
 export type FieldTest =
   | readonly [path: string, comparison: "=" | "!=" | "<" | "<=" | ">" | ">=", operand: unknown]
+  | readonly [path: string, comparison: "in" | "not in", values: readonly unknown[]]
   | readonly [path: string, test: "present" | "absent"];
 
 /** Tests of a key. All that are given must hold. */
@@ -90,6 +95,23 @@ export function fieldTest(test: FieldTest): FieldTestInit {
   return isUnary
     ? { path, present: known === "present" }
     : { path, [COMPARISONS[known]]: toJson("an operand", operands[0]) };
+}
+
+/**
+ * Like `fieldTest`, with `in` and `not in`.
+ * @internal
+ */
+export function filterTest(test: FieldTest): FieldTestInit {
+  const [path, comparison, operand, ...surplus] = check.list<unknown>("a test of a field", test);
+  if (comparison !== "in" && comparison !== "not in") {
+    // A node would read the list as the operand of `in`.
+    if (Array.isArray(operand) && (comparison === "=" || comparison === "!="))
+      throw failure("INVALID_REQUEST", `"${comparison}" takes one value: for several, use "in" or "not in"`);
+    return fieldTest(test);
+  }
+  if (surplus.length > 0) throw new TypeError(`the test "${comparison}" takes one operand: put the values in an array`);
+  const values = check.list(`the operand of "${comparison}"`, operand as unknown[]);
+  return fieldTest([path as string, comparison === "in" ? "=" : "!=", values]);
 }
 
 /** @internal */

@@ -1,0 +1,192 @@
+//! Compares filters with a naive model, and checks their warnings.
+
+use bytes::Bytes;
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+use serde_json::{Value, json};
+
+use crate::document::{
+    DEPTH_MAX, Evidence, FILTER_VALUES_MAX, RowFilter, check_filter_test, check_test, holds, pass_all,
+};
+use crate::types::{Comparison, FieldTest};
+
+const STEPS: [&str; 5] = ["a", "b", "a", "0", "1"];
+const ORDERS: [Comparison; 4] =
+    [Comparison::Less, Comparison::LessOrEqual, Comparison::Greater, Comparison::GreaterOrEqual];
+
+struct Generator(StdRng);
+
+impl Generator {
+    fn below(&mut self, end: usize) -> usize {
+        self.0.random_range(0..end)
+    }
+
+    fn ordered(&mut self) -> Value {
+        [json!(-1), json!(1), json!(1.0), json!(2.5), json!("1"), json!("x"), json!("y\"")][self.below(7)].clone()
+    }
+
+    fn scalar(&mut self) -> Value {
+        [json!(null), json!(true), json!(false)].get(self.below(9)).cloned().unwrap_or_else(|| self.ordered())
+    }
+
+    fn object(&mut self, depth: usize) -> Value {
+        Value::Object((0..self.below(5)).map(|_| (STEPS[self.below(5)].to_owned(), self.value(depth))).collect())
+    }
+
+    fn value(&mut self, depth: usize) -> Value {
+        match (depth, self.below(3)) {
+            (0, _) | (_, 0) => self.scalar(),
+            (_, 1) => self.object(depth - 1),
+            _ => (0..self.below(4)).map(|_| self.value(depth - 1)).collect(),
+        }
+    }
+
+    fn test(&mut self) -> FieldTest {
+        let path = (0..=self.below(3)).map(|_| STEPS[self.below(5)]).collect::<Vec<_>>().join(".");
+        let equality = [Comparison::Equal, Comparison::NotEqual][self.below(2)];
+        match self.below(4) {
+            0 => format!("{path} {}", ["present", "absent"][self.below(2)]).parse().expect("a test"),
+            1 => FieldTest::compare(&path, ORDERS[self.below(4)], self.ordered()),
+            2 => FieldTest::compare(&path, equality, self.scalar()),
+            _ => FieldTest::compare(&path, equality, (0..self.below(5)).map(|_| self.scalar()).collect::<Value>()),
+        }
+    }
+}
+
+fn values_at<'a>(value: &'a Value, steps: &[&str]) -> Vec<&'a Value> {
+    let Some((step, rest)) = steps.split_first() else { return vec![value] };
+    match (value, step.parse::<usize>()) {
+        (Value::Array(list), Ok(index)) => list.get(index).map_or(Vec::new(), |element| values_at(element, rest)),
+        (Value::Array(list), Err(_)) => list.iter().flat_map(|element| values_at(element, steps)).collect(),
+        _ => value.get(step).map_or(Vec::new(), |field| values_at(field, rest)),
+    }
+}
+
+fn flattened(value: &Value) -> Vec<&Value> {
+    value.as_array().map_or(vec![value], |list| list.iter().flat_map(flattened).collect())
+}
+
+fn passes_in_model(test: &FieldTest, document: &Value) -> bool {
+    let found = values_at(document, &test.path.split('.').collect::<Vec<_>>());
+    let operand: Value = serde_json::from_slice(&test.operand).unwrap_or_default();
+    let order = |one: &Value, other: &Value| match (one, other) {
+        (Value::String(one), Value::String(other)) => Some(one.cmp(other)),
+        (Value::Number(one), Value::Number(other)) => one.as_f64().partial_cmp(&other.as_f64()),
+        _ => (one == other).then_some(std::cmp::Ordering::Equal),
+    };
+    let values = found.iter().flat_map(|value| flattened(value));
+    let mut orders = values.flat_map(|value| flattened(&operand).into_iter().filter_map(move |it| order(value, it)));
+
+    match test.comparison {
+        Comparison::Present => !found.is_empty(),
+        Comparison::Absent => found.is_empty(),
+        Comparison::Equal => orders.any(|order| order.is_eq()),
+        Comparison::NotEqual => !orders.any(|order| order.is_eq()),
+        Comparison::Less => orders.any(|order| order.is_lt()),
+        Comparison::LessOrEqual => orders.any(|order| order.is_le()),
+        Comparison::Greater => orders.any(|order| order.is_gt()),
+        Comparison::GreaterOrEqual => orders.any(|order| order.is_ge()),
+    }
+}
+
+#[test]
+fn filters_equal_a_naive_model_and_without_lists_the_conditions_of_writes() {
+    let mut passed = 0;
+    for seed in 0..4_000 {
+        let mut generator = Generator(StdRng::seed_from_u64(seed));
+        let tests: Vec<FieldTest> = (0..=generator.below(3)).map(|_| generator.test()).collect();
+        let filter = RowFilter::new(&tests, |_| None).expect("a filter");
+        let released = RowFilter::new(&tests, |_| None).expect("a filter").without_lists();
+
+        for _ in 0..8 {
+            let document = generator.object(3);
+            let json = if seed % 2 == 0 { document.to_string() } else { format!(" {document:#}\n") };
+            let passes = |filter: &RowFilter<'_>| filter.passes(json.as_bytes(), &mut Evidence::default());
+            let expected = tests.iter().all(|test| passes_in_model(test, &document));
+            assert_eq!(passes(&filter), expected, "seed {seed}: {tests:?} on {json}");
+            passed += usize::from(expected);
+
+            if !tests.iter().any(FieldTest::has_list) {
+                let expected = tests.iter().all(|test| holds(test, json.as_bytes()));
+                assert_eq!(passes(&released), expected, "seed {seed}: {tests:?} on {json}");
+            }
+        }
+    }
+    assert!(passed > 4_000, "only {passed} documents pass, so the comparison proves little");
+}
+
+fn passes(test: &str, document: &str) -> bool {
+    pass_all(&[test.parse().expect("a test")], &[Bytes::from(document.to_owned())], |_| None)[0]
+}
+
+#[test]
+fn filters_enter_lists_and_conditions_of_writes_do_not() {
+    let order = r#"{"items": [{"id": "cup"}, {"id": "tea", "gift": true}], "tags": ["a", "b"], "notes": []}"#;
+    for test in ["items.id = tea", "tags = b", "items.gift present", "tags > a"] {
+        assert!(passes(test, order) && !holds(&test.parse().expect("a test"), order.as_bytes()), "{test}");
+    }
+    for test in ["items.id != pot", "items.1.id = tea", "notes present", "notes != a", "items.id in pot,tea"] {
+        assert!(passes(test, order), "{test}");
+    }
+    for test in ["items.id != tea", "items.0.id = tea", "items.gift absent", "notes.a present", "tags not in b,c"] {
+        assert!(!passes(test, order), "{test}");
+    }
+    assert!(check_test(&FieldTest::one_of("a", [1, 2])).is_err());
+}
+
+#[test]
+fn a_filter_reads_the_last_of_two_fields_and_no_invalid_document() {
+    assert!(passes("a.b != 1", r#"{"a": {"b": 1}, "a": {}}"#));
+    assert!(passes("a.b = 1", r#"{"a": [{"b": 2, "\u0062": 1}, {"b": 3}]}"#));
+
+    let nested = |depth: usize| format!("{{\"a\":{}1{}}}", "[".repeat(depth - 1), "]".repeat(depth - 1));
+    assert!(passes("a = 1", &nested(DEPTH_MAX)));
+    for invalid in ["", "[]", "7", "{", r#"{"a":}"#, r#"{"a":[1,]}"#, r#"{"a":1,}"#, r#"{"a":[1}}"#, "{} 1"] {
+        assert!(!passes("a != 2", invalid), "{invalid}");
+    }
+    assert!(!passes("a != 2", &nested(DEPTH_MAX + 1)));
+}
+
+#[test]
+fn in_takes_a_bounded_list_of_scalars() {
+    assert_eq!(check_filter_test(&FieldTest::one_of("a", 0..FILTER_VALUES_MAX)), Ok(()));
+    for (wrong, cause) in [
+        (FieldTest::none_of("a", 0..=FILTER_VALUES_MAX), "at most 100 values"),
+        (FieldTest::one_of("a", [json!([1])]), "must be a JSON number"),
+        (FieldTest::compare("a", Comparison::Less, json!([1])), "give one value"),
+        (FieldTest { operand: "[1".into(), ..FieldTest::one_of("a", [1]) }, "no JSON"),
+    ] {
+        let error = check_filter_test(&wrong).expect_err(cause);
+        assert!(error.message.contains(cause), "{error}");
+    }
+}
+
+#[test]
+fn a_test_is_doubted_if_its_field_was_always_missing_or_of_another_type() {
+    let rows = [r#"{"at": 5, "zip": null, "tags": [], "to": {}}"#, r#"{"at": 6, "zip": "01", "note": null}"#, "7"];
+    for (test, doubt) in [
+        ("stauts != paid", Some("no examined row has the field stauts")),
+        ("stauts present", Some("no examined row has the field stauts")),
+        ("at >= 2020-01-01", Some("at holds numbers in the examined rows, but is compared with a text: give a number")),
+        ("zip in 01,10115", Some("zip holds texts in the examined rows, but is compared with a number")),
+        ("to = 1", Some("name a field inside it")),
+        ("at > 100", None),
+        ("at = null", None),
+        ("zip = x", None),
+        ("zip absent", None),
+        ("note > 1", None),
+        ("tags = gift", None),
+    ] {
+        let tests = [test.parse().expect("a test")];
+        let filter = RowFilter::new(&tests, |_| None).expect("a filter");
+        let mut evidence = Evidence::default();
+        assert!(evidence.doubts(&filter).is_empty(), "{test} without rows");
+
+        for row in rows {
+            filter.passes(row.as_bytes(), &mut evidence);
+        }
+        let doubts = evidence.doubts(&filter);
+        assert_eq!(doubts.len(), usize::from(doubt.is_some()), "{test}: {doubts:?}");
+        assert!(doubt.is_none_or(|doubt| doubts[0].contains(doubt) && !evidence.is_settled(&filter)), "{doubts:?}");
+    }
+}

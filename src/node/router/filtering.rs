@@ -1,0 +1,169 @@
+//! Applies the filter of a scan to one page, and warns of tests that cannot work.
+//!
+//! The first page has the warnings that follow from a view's definition. The others follow from the rows of the whole
+//! scan, so the cursor carries the [`Evidence`] from page to page and from node to node. A cursor without evidence means
+//! that no doubt is left. So a filter that works has ordinary cursors, and nodes of 0.5 never cause a false warning.
+
+use bytes::Bytes;
+use trivet_base::catalog::TableEntry;
+use trivet_base::document::{Evidence, RowFilter};
+use trivet_base::keyspace::CursorEvidence;
+use trivet_base::types::{Error, FieldTest, Level, Page, Result, ScanRequest, TableId};
+use trivet_projection::{RowShape, sort_text};
+
+use super::entry_point::Router;
+
+/// The filter of one page, with the evidence of the scan so far.
+pub(super) struct PageFilter<'a> {
+    tests: &'a [FieldTest],
+    filter: RowFilter<'a>,
+    evidence: Evidence,
+    /// Whether all nodes read cursors with evidence.
+    extends_cursors: bool,
+    /// The warnings from the view's definition, if this is the first page.
+    warnings: Vec<String>,
+}
+
+impl Router {
+    /// Checks and parses the filter of a scan. `None` if it has none.
+    pub(super) fn page_filter<'a>(
+        &self,
+        entry: &TableEntry,
+        scan: &'a ScanRequest,
+    ) -> Result<Option<Box<PageFilter<'a>>>> {
+        if scan.bounds.tests().is_empty() {
+            return Ok(None);
+        }
+        // The service hides the hashes of credentials only in the answer. Comparisons would reveal them.
+        if entry.descriptor.id == TableId::SYSTEM {
+            return Err(Error::invalid("the system table takes no filter: select its rows by prefix"));
+        }
+
+        let format = entry.descriptor.view.is_some().then(|| self.view_format(entry)).transpose()?;
+        let view = format.as_ref().map(|format| (entry.descriptor.name.as_str(), &format.rows));
+        Ok(Some(Box::new(PageFilter::new(scan, view, self.member.directory().level().level)?)))
+    }
+}
+
+impl<'a> PageFilter<'a> {
+    /// `view` is the name and the shape of the scanned view, and `level` the feature level of the cluster.
+    pub(super) fn new(scan: &'a ScanRequest, view: Option<(&str, &RowShape)>, level: Level) -> Result<PageFilter<'a>> {
+        let tests = scan.bounds.tests();
+        level.require(Level::FILTERS, "filters")?;
+        if tests.iter().any(FieldTest::has_list) {
+            level.require(Level::LIST_FILTERS, "filters with `in`")?;
+        }
+
+        // All nodes must select the same rows, because any of them can serve a page.
+        let all_nodes_are_new = level >= Level::LIST_FILTERS;
+        let filter = RowFilter::new(tests, sort_text)?;
+        let mut filter = if all_nodes_are_new { filter } else { filter.without_lists() };
+
+        let mut evidence = scan.cursor.as_ref().map_or_else(Evidence::default, |cursor| {
+            CursorEvidence::in_cursor(cursor, tests).map_or_else(Evidence::settled, Evidence::from_bytes)
+        });
+        let mut warnings = Vec::new();
+        if let Some((name, shape)) = view {
+            for (place, test) in filter.tests_mut().iter_mut().enumerate() {
+                test.null_is_absent = shape.null_is_absent(&test.steps);
+                if scan.cursor.is_none()
+                    && let Some(warning) = shape.warning(name, test)
+                {
+                    warnings.push(warning);
+                    evidence.settle(place);
+                }
+            }
+        }
+        Ok(PageFilter { tests, filter, evidence, extends_cursors: all_nodes_are_new, warnings })
+    }
+
+    /// Whether a row within the bounds of the scan passes.
+    pub(super) fn passes(&mut self, value: &[u8]) -> bool {
+        self.filter.passes(value, &mut self.evidence)
+    }
+
+    /// Adds the evidence to a cursor, while a test is in doubt.
+    pub(super) fn extend(&self, cursor: Bytes) -> Bytes {
+        if !self.extends_cursors || self.evidence.is_settled(&self.filter) {
+            return cursor;
+        }
+        CursorEvidence::new(self.tests, self.evidence.to_bytes()).add_to(&cursor)
+    }
+
+    /// Adds the warnings to a page that has its cursor. `is_own` is false if another node has built the page, which has
+    /// received the evidence of this one.
+    pub(super) fn add_warnings(&self, page: &mut Page, is_own: bool) {
+        let mut warnings = [self.warnings.clone(), self.evidence.skipped_lists(&self.filter)].concat();
+        warnings.append(&mut page.warnings);
+        if is_own {
+            let doubts = self.evidence.doubts(&self.filter);
+            match page.cursor {
+                Some(_) => page.provisional_warnings = distinct(doubts),
+                None => warnings.extend(doubts),
+            }
+        }
+        page.warnings = distinct(warnings);
+    }
+}
+
+/// Two bounds on one field cause the same warning.
+fn distinct(warnings: Vec<String>) -> Vec<String> {
+    let mut kept = Vec::new();
+    for warning in warnings {
+        if !kept.contains(&warning) {
+            kept.push(warning);
+        }
+    }
+    kept
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_base::types::ScanBounds;
+
+    use super::*;
+
+    fn scan(tests: &[&str], cursor: Option<Bytes>) -> ScanRequest {
+        let bounds = ScanBounds::All.filter(tests.iter().map(|test| test.parse().expect("a test")));
+        ScanRequest { bounds, cursor, ..ScanRequest::default() }
+    }
+
+    /// The pages of a scan that examines one of these rows for each page.
+    fn pages(tests: &[&str], rows: &[&str], level: Level) -> Vec<Page> {
+        let mut pages: Vec<Page> = Vec::new();
+        for row in rows {
+            let scan = scan(tests, pages.last().and_then(|page| page.cursor.clone()));
+            let mut filter = PageFilter::new(&scan, None, level).expect("a filter");
+            let count = filter.passes(row.as_bytes()).into();
+            let cursor = (pages.len() + 1 < rows.len()).then(|| filter.extend("position".into()));
+            let mut page = Page { count, cursor, ..Page::default() };
+            filter.add_warnings(&mut page, true);
+            pages.push(page);
+        }
+        pages
+    }
+
+    fn warning_counts(pages: &[Page]) -> Vec<(usize, usize)> {
+        pages.iter().map(|page| (page.warnings.len(), page.provisional_warnings.len())).collect()
+    }
+
+    #[test]
+    fn a_doubt_becomes_a_warning_only_if_no_page_disproves_it() {
+        let rows = ["{}", r#"{"a": 1}"#, "{}"];
+        let disproved = pages(&["a = 1"], &rows, Level::NEWEST);
+        assert_eq!(warning_counts(&disproved), [(0, 1), (0, 0), (0, 0)]);
+        assert_eq!(disproved[1].cursor, Some("position".into()));
+        assert_eq!(warning_counts(&pages(&["a > x", "a < y"], &rows, Level::NEWEST)), [(0, 1), (0, 1), (1, 0)]);
+    }
+
+    #[test]
+    fn below_level_5_filters_and_cursors_are_those_of_older_nodes() {
+        let found = pages(&["tags = a"], &["{}", r#"{"tags": ["a"]}"#, "{}"], Level::FILTERS);
+        assert_eq!(found[0].cursor, Some("position".into()));
+        assert_eq!((found[1].count, warning_counts(&found)), (0, vec![(0, 1), (1, 0), (0, 0)]));
+        assert!(found[1].warnings[0].contains("trivet cluster upgrade"), "{found:?}");
+
+        let refusal = PageFilter::new(&scan(&["a in 1,2"], None), None, Level::FILTERS).err().expect("a refusal");
+        assert!(refusal.message.contains("trivet cluster upgrade"), "{refusal}");
+    }
+}
