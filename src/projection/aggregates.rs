@@ -5,7 +5,7 @@ use std::str::FromStr;
 use trivet_base::types::{Error, Result};
 
 use super::excerpt::shortened;
-use super::filter::token_length;
+use super::filter::{split_arguments, token_length};
 use super::paths::check_path;
 
 /// The names of the aggregate functions.
@@ -133,7 +133,16 @@ pub(crate) fn is_formula(text: &str) -> bool {
     let (name, rest) = text.split_at(token_length(text));
     // The name of a field can have an unpaired quote or bracket.
     let is_call = || rest.trim_start().starts_with('(') && argument_length(rest).is_none_or(|it| it == rest.len());
-    text != "count" && !(NAMES.contains(&name) && is_call())
+    text != "count" && (!(NAMES.contains(&name) && is_call()) || compares_values(name, rest))
+}
+
+/// Whether a call is the `min` or `max` of several values, as in `max(sum(a), 0)`. `rest` begins with its brackets. A
+/// field can have a name such as `price, net`.
+pub(crate) fn compares_values(name: &str, rest: &str) -> bool {
+    let inside = argument_length(rest).and_then(|length| rest[..length - 1].trim_start().strip_prefix('('));
+    let arguments = split_arguments(inside.unwrap_or_default());
+    let is_no_name = |argument: &&str| argument.contains('(') || argument.trim().parse::<f64>().is_ok();
+    ["min", "max"].contains(&name) && arguments.len() > 1 && arguments.iter().any(is_no_name)
 }
 
 /// The bytes up to the end of the first pair of brackets. `None` if it does not end.

@@ -372,23 +372,31 @@ impl Contributor {
                 Measure::Function(function) => function,
             };
 
-            let Some(path) = function.path().filter(|_| self.shared[place].is_none()) else { continue };
+            let Some(path) = function.path() else { continue };
             let values = self.values(input, path, elements);
             if matches!(function, Function::Sum(_) | Function::Avg(_)) {
                 let (sum, count) = self.sum(input, path, values)?;
                 part.sums.push(sum);
-                if matches!(function, Function::Avg(_)) {
-                    part.sums.push(counted(count));
-                }
-            } else if let Some((order, raw)) =
+                part.sums.extend(matches!(function, Function::Avg(_)).then(|| counted(count)));
+                continue;
+            }
+
+            // A minimum and a maximum that share their members need two only for a document with several values.
+            let shared = self.shared[place].map(usize::from);
+            if shared.is_some() && self.values(input, path, elements).nth(1).is_none() {
+                continue;
+            }
+            // The elements of a document come and go together, so only its own extreme can become the group's.
+            if let Some((order, raw)) =
                 extreme(input, path, values, matches!(function, Function::Max(_)), self.edition)?
             {
-                // The elements of a document come and go together, so only its own extreme can become the group's.
-                let members = key::members_of(place);
+                let members = key::members_of(shared.unwrap_or(place));
                 let number = self.number_in_keys.as_bytes();
                 let piece = input.piece.map(|piece| format!("#{piece}")).unwrap_or_default();
                 let rest = [&members[..], order.as_bytes(), piece.as_bytes(), number, b"/", input.key].concat();
-                part.add_row(input, rest, Bytes::copy_from_slice(raw.as_bytes()))?;
+                if shared.is_none() || part.rows.iter().all(|(known, _)| *known != rest) {
+                    part.add_row(input, rest, Bytes::copy_from_slice(raw.as_bytes()))?;
+                }
             }
         }
         Ok(())

@@ -102,6 +102,12 @@ impl<'a> Document<'a> {
         self.fields.iter().map(|(name, value)| (name.0.clone(), *value))
     }
 
+    /// The shortest beginning of a path at which there is a list, and the text of that list.
+    pub fn first_list<'p>(&self, path: &'p str) -> Option<(&'p str, &'a str)> {
+        let mut beginnings = path.match_indices('.').map(|(dot, _)| &path[..dot]).chain([path]);
+        beginnings.find_map(|outer| Some((outer, self.raw(outer).filter(|raw| raw.starts_with('['))?)))
+    }
+
     /// The text of the value at a path, as written; `None` if there is no such field.
     pub fn raw(&self, path: &str) -> Option<&'a str> {
         let mut steps = path.split('.');

@@ -424,10 +424,7 @@ impl FetchPage<'_> {
 impl CompiledFetch {
     /// The first list of a document into which a path of the key leads.
     fn list_in_key(&self, document: &Document<'_>) -> Option<&str> {
-        let is_list = |path: &&str| document.raw(path).is_some_and(|raw| raw.starts_with('['));
-        self.key
-            .fields()
-            .find_map(|path| path.match_indices('.').map(|(dot, _)| &path[..dot]).chain([path]).find(is_list))
+        self.key.fields().find_map(|path| document.first_list(path)).map(|(list, _)| list)
     }
 }
 

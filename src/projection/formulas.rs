@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use serde_json::{Map, Value};
 use trivet_base::types::{Edition, Error, Result};
 
-use super::aggregates::{Measure, NAMES, argument_length, is_formula};
+use super::aggregates::{Measure, NAMES, argument_length, compares_values, is_formula};
 use super::definition::{AGGREGATES_MAX, Definition, Kind};
 use super::excerpt::shortened;
 use super::filter::{calculation_with_names, token_length};
@@ -113,7 +113,9 @@ impl Definition {
             let is_in_row = !is_call && first_name != own && self.row_names().contains(&first_name);
 
             let function_length = match word {
-                _ if is_call && NAMES.contains(&word) => argument_length(after).map(|length| word.len() + length),
+                _ if is_call && NAMES.contains(&word) && !compares_values(word, after) => {
+                    argument_length(after).map(|length| word.len() + length)
+                }
                 "count" if !is_in_row => Some(word.len()),
                 _ => None,
             };

@@ -14,6 +14,8 @@ pub struct JoinUses<'a> {
     is_aggregate: bool,
     /// The paths whose values decide on the rows, other than by being shown.
     deciding: BTreeSet<String>,
+    /// The paths that expressions test for null.
+    tested: BTreeSet<String>,
 }
 
 impl<'a> JoinUses<'a> {
@@ -22,9 +24,11 @@ impl<'a> JoinUses<'a> {
         let unshown = Source { include: None, ..source.clone() };
         let mut deciding = expressions.stored_paths(definition, &unshown);
         let read = expressions.iter().flat_map(|expression| expression.read_paths(source.for_each.as_deref(), &[]));
-        deciding.extend(read.map(|path| path.trim_end_matches('.').to_owned()));
+        let read: Vec<String> = read.collect();
+        let tested = read.iter().filter_map(|path| path.strip_suffix("..")).map(str::to_owned).collect();
+        deciding.extend(read.iter().map(|path| path.trim_end_matches('.').to_owned()));
         add_join_paths(&source.joins, "", &mut deciding);
-        JoinUses { source, is_aggregate: definition.kind == Kind::Aggregate, deciding }
+        JoinUses { source, is_aggregate: definition.kind == Kind::Aggregate, deciding, tested }
     }
 
     fn decides(&self, join: &str) -> bool {
@@ -37,11 +41,18 @@ impl<'a> JoinUses<'a> {
         !self.is_aggregate && include.is_none_or(|paths| paths.iter().any(|path| overlap(path, join)))
     }
 
-    /// Warns of each join of the source that has no effect on the rows.
+    /// Warns of each join of the source that has no effect on the rows, and of a list that is tested for null.
     pub fn warnings(&self) -> impl Iterator<Item = String> {
         let unused = self.source.joins.iter().filter(|(name, _)| !self.decides(name) && !self.shows(name));
         let remedy = if self.is_aggregate { "test it with has in where" } else { "add it to include" };
-        unused.map(move |(name, _)| format!("join.{name} of {} is unused: {remedy}, or remove it", self.source.table))
+        let unused = unused
+            .map(move |(name, _)| format!("join.{name} of {} is unused: {remedy}, or remove it", self.source.table));
+
+        let is_tested = |name: &String| self.tested.contains(name) && self.source.for_each.as_ref() != Some(name);
+        let tested = self.source.joins.iter().filter(move |(name, join)| join.many && is_tested(name));
+        unused.chain(tested.map(|(name, _)| {
+            format!("join.{name} gives a list, which is never null: to test for a match, write size(doc.{name}) > 0")
+        }))
     }
 
     /// Begins the advice for the join at this path, if rows only show its one match.

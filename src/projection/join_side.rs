@@ -19,7 +19,7 @@ use super::contribution::{Contribution, Findings, order_of};
 use super::document::{Document, marked_bad, object_of, push_text, without_mark};
 use super::elements::{DocumentFields, WHOLE_DOCUMENT, read_counter};
 use super::filter::Filter;
-use super::join_values::{JoinValueReader, PairTexts};
+use super::join_values::{JoinValueReader, MatchCopy, PairTexts};
 use super::key::{self, VIEW_KEY_BYTES_MAX};
 use super::order::sort_value;
 use super::related::Join;
@@ -101,7 +101,7 @@ impl JoinSide {
     pub fn contributions(&self, key: &[u8], value: &[u8], findings: &mut Findings) -> Vec<Contribution> {
         match self.role {
             SideRole::Documents => self.with_document(key, value, |it| vec![self.of_document(it, findings)]),
-            SideRole::Matches => Vec::from_iter(self.of_match(key, value, findings)),
+            SideRole::Matches => self.of_match(key, value, findings),
             SideRole::Elements => self.with_document(key, value, |it| self.of_elements(&it, findings)),
             SideRole::ListOwners => self.with_document(key, value, |it| vec![self.of_list_owner(it)]),
             SideRole::ElementResults => Vec::from_iter(self.of_element_result(key, value)),
@@ -137,10 +137,6 @@ impl JoinSide {
         Ok(Some(format!("{}={encoded}", self.tag_prefix)))
     }
 
-    fn tag_of_document(&self, input: &SideDocument<'_>, findings: &mut Findings) -> Result<Option<String>> {
-        self.tag_of(self.values.read(input.key, &input.document, &mut findings.flaw)?.pop().flatten())
-    }
-
     /// The row of a document that gets the matches with this tag. An error instead of the tag makes it bad.
     fn document_row(
         &self,
@@ -156,25 +152,35 @@ impl JoinSide {
     }
 
     fn of_document(&self, input: SideDocument<'_>, findings: &mut Findings) -> Contribution {
-        let tag = self.tag_of_document(&input, findings);
+        let values = self.values.read(input.key, &input.document, &mut findings.flaw);
+        let tag = values.and_then(|mut values| self.tag_of(values.pop().flatten()));
         self.document_row(input.key, tag, input.bad, self.kept_fields(&input.document))
     }
 
-    fn of_match(&self, key: &[u8], value: &[u8], findings: &mut Findings) -> Option<Contribution> {
-        let found = self.find_match(key, value, findings)?;
-        let (order, value) = found.row.unwrap_or_else(|why| (String::new(), marked_bad(&why, b"{}")));
-        Some(row(found.tag, [&[MATCH], order.as_bytes(), b"/", &stored_key(key)].concat(), value))
+    fn of_match(&self, key: &[u8], value: &[u8], findings: &mut Findings) -> Vec<Contribution> {
+        let row_of = |found: FoundMatch| {
+            let (order, value) = found.row.unwrap_or_else(|why| (String::new(), marked_bad(&why, b"{}")));
+            row(found.tag, [&[MATCH], order.as_bytes(), b"/", &stored_key(key)].concat(), value)
+        };
+        self.find_matches(key, value, findings).into_iter().map(row_of).collect()
     }
 
-    /// Reads a document of the joined table. `None` if it has no join value, or if `where` excludes it.
-    pub fn find_match(&self, key: &[u8], value: &[u8], findings: &mut Findings) -> Option<FoundMatch> {
+    /// Reads a document of the joined table. It is a match for each of its join values for which it passes `where`.
+    pub fn find_matches(&self, key: &[u8], value: &[u8], findings: &mut Findings) -> Vec<FoundMatch> {
         self.with_document(key, value, |input| {
-            let tag = self.tag_of_document(&input, findings).ok()??;
-            let row = match &input.bad {
-                Some(why) => Err(why.clone()),
-                None => self.as_match(&input, findings).transpose()?,
+            let copies = self.values.read_match(key, input.value, &input.document, &mut findings.flaw);
+            let found = |copy: MatchCopy| {
+                let tag = self.tag_of(Some(copy.texts)).ok()??;
+                let row = match (&input.bad, &copy.shortened) {
+                    (Some(why), _) => Err(why.clone()),
+                    (None, None) => self.as_match(&input, findings).transpose()?,
+                    (None, Some(value)) => {
+                        self.with_document(key, value, |it| self.as_match(&it, findings)).transpose()?
+                    }
+                };
+                Some(FoundMatch { tag, row })
             };
-            Some(FoundMatch { tag, row })
+            copies.into_iter().filter_map(found).collect()
         })
     }
 

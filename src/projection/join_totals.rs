@@ -6,7 +6,7 @@ use super::decimal::Decimal;
 use super::document::Document;
 use super::elements::WHOLE_DOCUMENT;
 use super::expression::{Evaluator, Expression, Outcome};
-use super::join_side::JoinSide;
+use super::join_side::{FoundMatch, JoinSide};
 
 /// Turns each document of a joined table into its share of some sums.
 pub(crate) struct JoinTotals {
@@ -17,14 +17,19 @@ pub(crate) struct JoinTotals {
 }
 
 impl JoinTotals {
-    /// `None` for a document that matches nothing. An error says why it is bad.
-    pub fn contribution(
+    /// The shares of a document, in the order of their tags. An error says why it is bad.
+    pub fn contributions(
         &self,
         key: &[u8],
         value: &[u8],
         findings: &mut Findings,
-    ) -> Result<Option<Contribution>, String> {
-        let Some(found) = self.side.find_match(key, value, findings) else { return Ok(None) };
+    ) -> Result<Vec<Contribution>, String> {
+        let mut matches = self.side.find_matches(key, value, findings);
+        matches.sort_by(|one, other| one.tag.cmp(&other.tag));
+        matches.into_iter().map(|found| self.share_of(key, found, findings)).collect()
+    }
+
+    fn share_of(&self, key: &[u8], found: FoundMatch, findings: &mut Findings) -> Result<Contribution, String> {
         let (_, fields) = found.row?;
         let text = [b"{\"", self.side.values.name.as_bytes(), b"\":[", &fields, b"]}"].concat();
         let document = Document::parse(&text)?;
@@ -40,6 +45,6 @@ impl JoinTotals {
             findings.flaw = findings.flaw.take().or(flaw);
             sums.push(share.unwrap_or_default());
         }
-        Ok(Some(Contribution { tag: found.tag.into(), rows: Vec::new(), count: 1, sums }))
+        Ok(Contribution { tag: found.tag.into(), rows: Vec::new(), count: 1, sums })
     }
 }

@@ -1,10 +1,11 @@
 //! Reads the values by which the documents of one side of a join find those of the other side.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::document::{Document, Scalar, scalar_of};
-use super::elements::{DocumentFields, ELEMENTS_MAX, Element};
+use super::document::{Document, Scalar};
+use super::elements::{DocumentFields, ELEMENTS_MAX, Element, PRODUCED_BYTES_MAX};
 use super::order::{key_text, matching_text, without_zero_fraction};
 use super::related::KEY_FIELD;
 use super::source_expressions::{DocumentRun, EvaluatedDocument, SourceExpressions};
@@ -12,6 +13,14 @@ use super::time_zone::TimeZones;
 
 /// The text of one side of each pair in `on`. `None` if one of them is null or missing, so that nothing matches.
 pub type PairTexts = Option<Vec<String>>;
+
+/// A document of the joined table under one join value.
+pub struct MatchCopy {
+    /// The text of its side of each pair in `on`.
+    pub texts: Vec<String>,
+    /// If `on` leads into a list: the document, with only those elements that have this value.
+    pub shortened: Option<Vec<u8>>,
+}
 
 /// Reads one side of `on`.
 #[derive(Clone, Default)]
@@ -56,6 +65,44 @@ impl JoinValueReader {
         all
     }
 
+    /// The values of a document of the joined table, which is parsed from `text`. It has several if `on` leads into a
+    /// list. Sets `flaw` if a value cannot be used.
+    pub fn read_match(
+        &self,
+        key: &[u8],
+        text: &[u8],
+        document: &Document<'_>,
+        flaw: &mut Option<String>,
+    ) -> Vec<MatchCopy> {
+        let mut paths = self.on.iter().map(|(theirs, _)| theirs).filter(|_| self.is_lenient);
+        let Some((path, list)) = paths.find_map(|path| document.first_list(path)) else {
+            let texts = self.read(key, document, flaw).unwrap_or_default().pop().flatten();
+            return Vec::from_iter(texts.map(|texts| MatchCopy { texts, shortened: None }));
+        };
+
+        let mut fields = DocumentFields::of(document.clone(), Some(path));
+        fields.is_lenient = true;
+        let mut by_value: BTreeMap<Vec<String>, Vec<&str>> = BTreeMap::new();
+        let elements = fields.elements();
+        for element in elements.iter().flatten() {
+            let texts = self.texts_of(key, &fields, element).ok().flatten();
+            texts.into_iter().for_each(|texts| by_value.entry(texts).or_default().push(element.raw));
+        }
+        if elements.is_err() || by_value.len() * (text.len() - list.len()) > PRODUCED_BYTES_MAX {
+            by_value.clear();
+            fields.note_flaw(format!("the list {path} has too many elements for join.{}", self.name));
+        }
+        *flaw = flaw.take().or(fields.flaw());
+
+        let start = list.as_ptr().addr() - text.as_ptr().addr();
+        let copy = |(texts, elements): (Vec<String>, Vec<&str>)| {
+            let shortened =
+                [&text[..start], b"[", elements.join(",").as_bytes(), b"]", &text[start + list.len()..]].concat();
+            MatchCopy { texts, shortened: Some(shortened) }
+        };
+        by_value.into_iter().map(copy).collect()
+    }
+
     fn texts_of<'a>(
         &'a self,
         key: &'a [u8],
@@ -80,11 +127,6 @@ impl JoinValueReader {
         }
         Ok(Some(texts))
     }
-}
-
-/// The text by which a row of the joined table matches in one pair of `on`, if it has that field itself.
-pub fn their_text<'a>(pair: &(String, String), key: &'a [u8], document: &Document<'a>) -> Option<Cow<'a, str>> {
-    text_in_pair(pair, if pair.0 == KEY_FIELD { key_scalar(key) } else { scalar_of(document.raw(&pair.0)?)? })
 }
 
 fn key_scalar(key: &[u8]) -> Scalar<'_> {

@@ -342,7 +342,7 @@ impl Projector {
                 tags.map(|tag| Contribution { tag, rows: Vec::new(), count: 1, sums: Vec::new() }).collect()
             }
             ProjectorSources::Join(sides) => sides[source].contributions(key, value, findings),
-            ProjectorSources::Totals(totals) => Vec::from_iter(totals.contribution(key, value, findings)?),
+            ProjectorSources::Totals(totals) => totals.contributions(key, value, findings)?,
         };
 
         parts.iter().for_each(|part| self.assert_valid(part));

@@ -13,6 +13,9 @@ pub use super::paths::OrderBy;
 use super::paths::one_or_more;
 use super::related::{Fetch, Join, by_name};
 
+/// The beginning of the name of the computed field that holds a named expression of `group_by`. So the name hides no
+/// stored field.
+pub(crate) const GROUP_FIELD_PREFIX: &str = "group_by.";
 /// Maximum number of values in `partition_by`.
 pub const PARTITION_VALUES_MAX: usize = 8;
 
@@ -90,6 +93,12 @@ impl Source {
     /// The names of the joins that have a match for each element of `for_each`.
     pub(crate) fn joins_beside_elements(&self) -> Vec<String> {
         joins_beside_elements(&self.joins, &self.fields, self.for_each.as_deref())
+    }
+
+    /// The name and the expression of this path of `group_by`, if it was written as a named expression.
+    pub(crate) fn group_expression(&self, path: &str) -> Option<PartitionValue> {
+        let name = path.strip_prefix(GROUP_FIELD_PREFIX).filter(|_| self.group_by.iter().any(|known| known == path))?;
+        Some(PartitionValue::Computed { name: name.to_owned(), expression: self.fields.get(path)?.clone() })
     }
 
     /// Puts the joins into the order in which they need each other.
@@ -300,18 +309,24 @@ fn read_group_by(written: Value, fields: &mut BTreeMap<String, String>) -> Resul
     let values =
         values.ok_or("group_by takes a field, a named expression like { day = \"date(doc.at)\" }, or a list")?;
 
-    for value in &values {
-        if let PartitionValue::Computed { name, expression } = value
-            && fields.insert(name.clone(), expression.clone()).is_some()
-        {
-            return Err(format!("{} is named twice in fields and group_by", shortened(name)));
+    let path_of = |value: PartitionValue| match value {
+        PartitionValue::Field(path) => path,
+        PartitionValue::Computed { name, expression } => {
+            let path = format!("{GROUP_FIELD_PREFIX}{name}");
+            fields.insert(path.clone(), expression);
+            path
         }
-    }
-    Ok(values.iter().map(|value| value.name().to_owned()).collect())
+    };
+    Ok(values.into_iter().map(path_of).collect())
 }
 
 impl From<Source> for WrittenSource {
-    fn from(source: Source) -> WrittenSource {
+    fn from(mut source: Source) -> WrittenSource {
+        let written =
+            |path: &String| source.group_expression(path).map_or(path.as_str().into(), |value| value.written());
+        let group_by: Vec<Value> = source.group_by.iter().map(written).collect();
+        source.fields.retain(|name, _| !name.starts_with(GROUP_FIELD_PREFIX) || !source.group_by.contains(name));
+
         let partition_by = match &source.partition()[..] {
             [one] => one.written(),
             several => Value::Array(several.iter().map(PartitionValue::written).collect()),
@@ -330,7 +345,7 @@ impl From<Source> for WrittenSource {
             order_by,
             include,
             part,
-            group_by: if source.group_by.is_empty() { Value::Null } else { source.group_by.into() },
+            group_by: if group_by.is_empty() { Value::Null } else { group_by.into() },
             join: source.joins,
             fetch: source.fetches,
         }

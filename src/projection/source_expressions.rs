@@ -317,6 +317,12 @@ impl<'a> DocumentRun<'_, 'a> {
                  one with string(FIELD) or decimal(FIELD), and search a list with `in`"
             ));
         }
+        if evaluator.has_compared_midnight {
+            warnings.insert(format!(
+                "{place} compares a day with its own midnight, which as a text is later; to make them equal, write \
+                 timestamp(FIELD), and to compare days, write date(FIELD)"
+            ));
+        }
 
         let follows_sql = std::mem::replace(&mut evaluator.follows_sql, true);
         if std::mem::take(&mut evaluator.has_compared_null) && differs(evaluator) {

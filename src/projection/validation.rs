@@ -120,6 +120,8 @@ impl Definition {
             Some("views that join or fetch for the elements of a list")
         } else if any(|source| our_fields(&source.joins).any(|path| source.fields.contains_key(path))) {
             Some("views that join by a computed field")
+        } else if any(|source| source.group_by.iter().any(|path| source.group_expression(path).is_some())) {
+            Some("views with an expression in group_by")
         } else if any(|source| source.counter && !source.joins.is_empty()) {
             Some("views that join counters")
         } else {
@@ -237,7 +239,10 @@ fn check_computed_names(source: &Source) -> Result<()> {
     }
 
     for name in source.fields.keys() {
-        check_name("fields", name)?;
+        match source.group_expression(name) {
+            Some(value) => check_name("group_by", value.name())?,
+            None => check_name("fields", name)?,
+        }
         if source.for_each.as_ref().is_some_and(|list| path_inside(name, list).is_some()) {
             return Err(Error::invalid(format!("fields.{name} would hide the list of for_each: give it another name")));
         }

@@ -160,9 +160,11 @@ impl Window {
 
     fn add_to_group(&mut self, part: &Contribution, rest: &[u8]) {
         let sets = if rest.is_empty() { &self.member_sets[..] } else { &[] };
-        let offered: Vec<_> = (sets.iter())
-            .map(|(prefix, last)| (part.rows.iter().find(|(rest, _)| rest.starts_with(prefix)), *last))
-            .collect();
+        let offer = |(prefix, last): &(Vec<u8>, bool)| {
+            let members = part.rows.iter().filter(|(rest, _)| rest.starts_with(prefix));
+            (if *last { members.max() } else { members.min() }, *last)
+        };
+        let offered: Vec<_> = sets.iter().map(offer).collect();
 
         self.change(&key::under(&part.tag, rest), |row| {
             let mut group = match row {
@@ -242,6 +244,7 @@ mod tests {
     fn successive_windows_stay_within_their_memory_and_together_hold_all_rows() {
         let layout = Layout { table: TableId(7), partitioning: Partitioning::Hash };
         let aggregates = "[aggregates]\nn = 'count'\nsum = 'sum(n)'\nleast = 'min(n)'\ntop = 'max(n)'\nmost = 'max(text)'\n\
+                          first = 'min(list)'\nlast = 'max(list)'\n\
                           mean = 'avg(n)'";
         let kinds = [("rekeyed", "order_by = ['-n']"), ("aggregate", aggregates), ("merged", "as = 'part'")];
         for (source, (kind, rest)) in kinds.into_iter().flat_map(|kind| [(SOURCE, kind), (ELEMENTS, kind)]) {

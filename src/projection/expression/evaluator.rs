@@ -8,6 +8,7 @@ use std::sync::Arc;
 use super::failure::{Failure, StepCount};
 use super::functions::{CallContext, call};
 use super::operators::{calculate, equals, order};
+use super::times::is_day_and_its_midnight;
 use super::tree::{Arithmetic, Comparison, Constant, Dialect, Expression, Function, Node, Operation, Reduction, Walk};
 use super::value::{SharedText, Value};
 use crate::document::Document;
@@ -48,6 +49,8 @@ pub struct Evaluator<'a> {
     pub has_compared_null: bool,
     /// Whether `==`, `!=` or `in` has compared values of different types.
     pub has_compared_types: bool,
+    /// Whether a day was compared with its own midnight, and the result differs from that for equal values.
+    pub has_compared_midnight: bool,
 }
 
 impl<'a> Evaluator<'a> {
@@ -73,6 +76,7 @@ impl<'a> Evaluator<'a> {
             follows_sql: matches!(expression.place, ExpressionPlace::Formula(_)),
             has_compared_null: false,
             has_compared_types: false,
+            has_compared_midnight: false,
         }
     }
 
@@ -351,6 +355,7 @@ impl<'a> Evaluator<'a> {
             Comparison::Equal | Comparison::NotEqual => {
                 let is_equal = equals(&left, &right, &self.context.steps)?;
                 self.has_compared_types |= is_equal.is_none();
+                self.has_compared_midnight |= is_day_and_its_midnight(&left, &right);
                 return Ok(Value::Bool((is_equal == Some(true)) == (comparison == Comparison::Equal)));
             }
             _ if left.is_null() || right.is_null() => return Ok(Value::Bool(false)),
@@ -359,7 +364,9 @@ impl<'a> Evaluator<'a> {
             Comparison::Greater => Ordering::is_gt,
             Comparison::GreaterOrEqual => Ordering::is_ge,
         };
-        Ok(Value::Bool(holds(order(&left, &right, &self.context.steps)?.ok_or(Failure::NoOrder)?)))
+        let result = holds(order(&left, &right, &self.context.steps)?.ok_or(Failure::NoOrder)?);
+        self.has_compared_midnight |= result != holds(Ordering::Equal) && is_day_and_its_midnight(&left, &right);
+        Ok(Value::Bool(result))
     }
 
     fn is_in(&mut self, operands: &'a [Node]) -> Evaluated<'a> {

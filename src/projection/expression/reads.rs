@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::times::offset_of;
-use super::tree::{Arithmetic, Constant, Dialect, Expression, Function, Node, Operation, Walk};
+use super::tree::{Arithmetic, Constant, Dialect, Expression, Function, Node, Operation, Reduction, Walk};
 use crate::elements::path_inside;
 
 /// How an expression uses a path.
@@ -161,6 +161,8 @@ fn has_whole_division(node: &Node, is_truncated: bool) -> bool {
 fn has_point(node: &Node) -> bool {
     match &node.operation {
         Operation::Constant(Constant::Decimal(_)) | Operation::Call(Function::Decimal | Function::Round) => true,
+        Operation::Call(Function::Reduce(Reduction::Avg)) => true,
+        Operation::Total(_) => has_point(&node.operands[1]),
         Operation::Call(Function::Arithmetic(_) | Function::Negate | Function::Abs) => {
             node.operands.iter().any(has_point)
         }

@@ -31,6 +31,15 @@ fn is_in_range(time: &DateTime<Utc>) -> bool {
     YEARS.contains(&time.year())
 }
 
+/// Whether one text is a day such as `2026-03-02`, and the other one its midnight.
+pub fn is_day_and_its_midnight(one: &Value<'_>, other: &Value<'_>) -> bool {
+    let Some(texts) = one.text().zip(other.text()) else { return false };
+    let begins =
+        |day: &str, time: &str| day.len() == "YYYY-MM-DD".len() && time.len() > day.len() && time.starts_with(day);
+    (begins(texts.0, texts.1) || begins(texts.1, texts.0))
+        && time_of(one).is_some_and(|time| time_of(other) == Some(time))
+}
+
 /// The result of `timestamp`. A number means seconds since 1970.
 pub fn timestamp(value: &Value<'_>) -> Option<DateTime<Utc>> {
     let Some(seconds) = value.number() else { return time_of(value) };

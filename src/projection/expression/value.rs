@@ -152,7 +152,9 @@ impl<'a> Value<'a> {
             Value::Unknown | Value::Null => json.push_str("null"),
             Value::Text(text) if text.len() > bytes_max => return None,
             Value::Text(text) => push_text(json, text),
-            Value::Time(_) | Value::Duration(_) => push_text(json, &self.formatted()?),
+            Value::Time(_) => push_text(json, &self.formatted()?),
+            // Seconds sort and add up, unlike a text such as `90s`.
+            Value::Duration(_) => json.push_str(self.formatted()?.trim_end_matches('s')),
             Value::List(elements) => {
                 json.push('[');
                 for (index, element) in elements.iter().enumerate() {

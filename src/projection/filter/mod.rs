@@ -117,6 +117,8 @@ impl fmt::Display for ExpressionPlace {
         match self {
             ExpressionPlace::Where => f.write_str("`where`"),
             ExpressionPlace::Partition => f.write_str("`partition_by`"),
+            // Only the field for an expression of `group_by` has a dot, after the name of that setting.
+            ExpressionPlace::Field(name) if name.contains('.') => write!(f, "`{name}`"),
             ExpressionPlace::Field(name) => write!(f, "`fields.{name}`"),
             ExpressionPlace::Formula(name) => write!(f, "`aggregates.{name}`"),
             ExpressionPlace::Aggregate(calculation) => write!(f, "`{calculation}`"),

@@ -13,7 +13,7 @@ use crate::document::Document;
 use crate::elements::{ELEMENTS_MAX, path_inside, read_counter};
 use crate::join_advice::{FetchAdvice, JoinUses};
 use crate::join_side::{JoinSide, SideRole};
-use crate::join_values::their_text;
+use crate::join_values::{JoinValueReader, MatchCopy};
 use crate::related::{Join, KEY_FIELD};
 use crate::steps::{JoinForm, Matches, StepKind, ViewStep};
 
@@ -92,8 +92,8 @@ impl SampledStep {
 pub struct JoinSample {
     name: String,
     join: Join,
-    /// The pairs of `on` whose field of the joined table is stored, and does not come from an inner join.
-    stored_pairs: Vec<(String, String)>,
+    /// Reads the pairs of `on` whose field of the joined table is stored, and does not come from an inner join.
+    stored_values: JoinValueReader,
     step: SampledStep,
     /// For a join of the elements of a list: the step that brings their results back to the document.
     step_of_list: Option<SampledStep>,
@@ -121,13 +121,14 @@ impl JoinSample {
         for (name, join) in joins {
             let inner = JoinSample::compile_all(&join.joins, &format!("{place}join.{name}."), steps, limits)?;
             let is_stored = |path: &str| inner.iter().all(|inner| path_inside(&inner.name, path).is_none());
+            let stored_pairs = join.on.iter().filter(|(theirs, _)| is_stored(theirs)).cloned().collect();
             let step = SampledStep::next_of(name, steps);
             let step_of_list = (step.side(0).role == SideRole::Elements).then(|| SampledStep::next_of(name, steps));
 
             all.push(JoinSample {
                 name: name.clone(),
                 join: join.clone(),
-                stored_pairs: join.on.iter().filter(|(theirs, _)| is_stored(theirs)).cloned().collect(),
+                stored_values: JoinValueReader { on: stored_pairs, ..step.side(1).values.clone() },
                 step,
                 step_of_list,
                 is_unlimited: false,
@@ -183,7 +184,7 @@ impl JoinSample {
     }
 
     fn read(&self) -> SampleRead {
-        let Some(place) = self.stored_pairs.iter().position(|(theirs, _)| theirs == KEY_FIELD) else {
+        let Some(place) = self.stored_values.on.iter().position(|(theirs, _)| theirs == KEY_FIELD) else {
             return SampleRead::scan(&self.join.table);
         };
         let written = self.candidates.keys().map(|values| &values[place]);
@@ -211,17 +212,24 @@ impl JoinSample {
         self.findings.examine(value, &document);
 
         let mut findings = Findings { warnings: Some(BTreeSet::new()), ..Findings::default() };
-        let can_match = !self.inner.is_empty() || self.step.side(1).find_match(key, value, &mut findings).is_some();
+        let can_match = !self.inner.is_empty() || !self.step.side(1).find_matches(key, value, &mut findings).is_empty();
         self.findings.fields.remarks.extend(findings.into_remarks(&self.join.table));
 
-        let theirs = self.stored_pairs.iter().map(|pair| Some(their_text(pair, key, &document)?.into_owned()));
-        let Some(values) = theirs.collect::<Option<JoinValues>>() else { return true };
-        self.advice.iter_mut().zip(values.first()).for_each(|(advice, value)| advice.examine(key, value));
-        let Some(candidates) = self.candidates.get_mut(&values) else { return true };
+        for MatchCopy { texts, .. } in self.stored_values.read_match(key, value, &document, &mut None) {
+            self.advice.iter_mut().zip(texts.first()).for_each(|(advice, text)| advice.examine(key, text));
+            if can_match {
+                self.add_candidate(&texts, key, value);
+            }
+        }
+        true
+    }
+
+    fn add_candidate(&mut self, values: &JoinValues, key: &[u8], value: &[u8]) {
+        let Some(candidates) = self.candidates.get_mut(values) else { return };
         // One match beyond the limit makes a document bad, so further ones change nothing.
         let has_enough = candidates.len() > if self.join.many { ELEMENTS_MAX } else { 1 };
-        if !can_match || (has_enough && self.inner.is_empty()) {
-            return true;
+        if has_enough && self.inner.is_empty() {
+            return;
         }
 
         let candidate = SampledDocument::copy(key, value);
@@ -229,9 +237,8 @@ impl JoinSample {
         candidates.push(candidate);
         if self.candidate_bytes > self.limits.bytes {
             self.candidate_bytes -= candidates.iter().map(SampledDocument::bytes).sum::<usize>();
-            self.candidates.remove(&values);
+            self.candidates.remove(values);
         }
-        true
     }
 
     /// Ends the read of the joined table.
@@ -243,7 +250,7 @@ impl JoinSample {
     fn our_values(&self, sampled: &SampledDocument) -> Vec<JoinValues> {
         let stored = |texts: Vec<String>| {
             let pairs = self.join.on.iter().zip(texts);
-            pairs.filter(|(pair, _)| self.stored_pairs.contains(pair)).map(|(_, text)| text).collect()
+            pairs.filter(|(pair, _)| self.stored_values.on.contains(pair)).map(|(_, text)| text).collect()
         };
         self.step.side(0).values_of(&sampled.key, &sampled.value).into_iter().flatten().map(stored).collect()
     }

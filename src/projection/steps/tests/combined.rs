@@ -123,6 +123,41 @@ fn each_element_of_a_stored_list_gets_its_fetched_fields() {
 }
 
 #[test]
+fn a_document_of_the_joined_table_matches_with_those_of_its_elements_that_have_the_value() {
+    let [orders, products] = shop();
+    let source = "join.sales = { table = 'theirs', on = { 'items.id' = 'id' }, many = true }\n\
+                  fields = { orders = 'size(doc.sales)', n = 'sum(doc.sales.items.n)' }";
+    let tables = [products, orders];
+    let totals = definition("rekeyed", "", &format!("{source}\ninclude = ['orders', 'n']"));
+    assert_eq!(answer(&totals, &tables), json!([{"orders": 1, "n": 6}, {"orders": 1, "n": 1}]));
+
+    let by_ids =
+        definition("rekeyed", "", "join.o = { table = 'theirs', on = { ids = 'id' }, many = true }\ninclude = ['o']");
+    let shown = answer(&by_ids, &tables);
+    assert_eq!((&shown[0]["o"], &shown[1]["o"][0]["ids"]), (&json!([]), &json!([1])));
+}
+
+#[test]
+fn the_minimum_and_the_maximum_of_one_list_are_both_right() {
+    let top = "aggregates = { low = 'min(items.n)', high = 'max(items.n)', above = 'max(high - 9, 0)' }";
+    let [orders, _] = shop();
+    let first = Table::from_iter(orders.into_iter().take(1));
+    assert_eq!(answer(&definition("aggregate", top, ""), &[first]), json!([{"low": 1, "high": 4, "above": 0}]));
+}
+
+#[test]
+fn an_expression_in_group_by_hides_no_stored_field_and_durations_are_seconds() {
+    let top = "aggregates = { total = 'sum(price)', longest = 'max(timestamp(end) - timestamp(0))' }";
+    let view = definition("aggregate", top, "group_by = { price = 'int(doc.price / 10) * 10' }");
+    let rows = [json!({"price": 15, "end": "1970-01-02"}), json!({"price": 12, "end": "1970-01-11"})];
+    assert_eq!(answer(&view, &[table(&rows)]), json!([{"price": 10, "total": 27, "longest": 864_000}]));
+
+    let parsed = Definition::parse(&view).unwrap();
+    assert!(parsed.to_json().contains(r#""group_by":[{"price":"#));
+    assert_eq!(Definition::parse(&parsed.to_json()).unwrap(), parsed);
+}
+
+#[test]
 fn a_counter_can_be_joined_and_fetched() {
     let tables = [table(&[json!({"id": 0}), json!({"id": 5})]), table(&[json!(4_711)])];
     let source = "join.j = { table = 'theirs', on = { '$key' = 'id' } }\norder_by = '-j.value'\n\
@@ -207,6 +242,7 @@ fn a_join_that_is_unused_or_only_shown_gets_advice() {
         (format!("{join}\ninclude = ['n']"), "join.p of ours is unused"),
         (join.to_owned(), "use a fetch with key = \"{n}\""),
         (join.replace("'n'", "'ids'"), "has a value for each element of a list"),
+        (format!("{}\nwhere = 'has(doc.p)'", join.replace(" } }", " }, many = true }")), "never null"),
         (format!("{join}\norder_by = 'p.kind'"), ""),
         (join.replace("id =", "up ="), ""),
     ] {
