@@ -4,7 +4,7 @@
 //! in the rows that it examines.
 
 use trivet_base::document::{JsonTypes, Predicate};
-use trivet_base::types::{Comparison, Edition};
+use trivet_base::types::{Comparison, Edition, Template};
 
 use super::definition::{Definition, Kind};
 use super::related::{Fetch, Join};
@@ -189,11 +189,24 @@ impl RowShape {
 
     fn add_fetches(&mut self, outer: &[String], fetches: &[(String, Fetch)]) {
         for (name, fetch) in fetches {
-            let steps = extended(outer, name);
-            self.add(steps.clone(), ShapeContent::Match);
-            self.add_included(&steps, Some(&fetch.include));
-            self.add_fetches(&steps, &fetch.fetches);
+            self.add_fetch(extended(outer, name), fetch);
+
+            // If a path of the key leads into a list, the elements of that list get the field.
+            let first = self.fields.len();
+            let template = fetch.template().ok().filter(|_| self.edition.combines_steps() && !name.contains('.'));
+            for path in template.iter().flat_map(Template::fields) {
+                for (dot, _) in path.match_indices('.') {
+                    self.add_fetch(extended(&extended(outer, &path[..dot]), name), fetch);
+                }
+            }
+            self.imply_since(first, |field| field.content == ShapeContent::Any);
         }
+    }
+
+    fn add_fetch(&mut self, steps: Vec<String>, fetch: &Fetch) {
+        self.add(steps.clone(), ShapeContent::Match);
+        self.add_included(&steps, Some(&fetch.include));
+        self.add_fetches(&steps, &fetch.fetches);
     }
 }
 
@@ -308,7 +321,14 @@ mod tests {
             fields.net = "item.price - 1"
             include = ["items.sku", "net", "product"]
             join.product = { table = "products", on = { id = "sku" } }"#;
+        let titles = r#"kind = "rekeyed"
+            [[sources]]
+            table = "orders"
+            partition_by = "user"
+            include = ["items.sku"]
+            fetch.product = { table = "products", key = "{items.sku}", include = ["title"] }"#;
         for (definition, tests) in [
+            (titles, &["items.product.title = a", "items.product absent"][..]),
             (ORDERS, &["to present", "to.city.x = 1", "to.0.city = a", "items.0.id = 1", "payment.any > 1"][..]),
             (ORDERS, &["lines.0 absent", "lines.product.title = a", "customer.name = a", "customer absent"]),
             (TOTALS, &["orders > 1", "spent = null", "last > a", "last > 1", "day = 1", "id = a", "id absent"]),
