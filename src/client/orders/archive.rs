@@ -1,11 +1,13 @@
-//! Archives closed orders. Each order is copied and then deleted. Both writes have conditions, so if a run is
-//! interrupted at any point, the next run finishes its work.
+//! Archives closed orders. One transaction moves each order, so a snapshot or a view with cuts has it exactly once.
 //!
 //! ```text
 //! 1  orders_archive  ORDER ID              written if absent, or if the copy there has an older version
 //! 2  orders          ORDER ID              deleted if it still has the version that was copied
-//!    orders          {ORDER ID}/archived   the fence, written in the same batch
+//!    orders          {ORDER ID}/archived   the fence
 //! ```
+//!
+//! Below [`Level::TRANSACTIONS`], these are two writes, as in clients up to 0.5.0. Both have conditions, so if such a run
+//! is interrupted at any point, the next run finishes its work.
 //!
 //! - *A live order takes precedence over its copy*: readers look in `orders` first. Both exist if a crash prevents the
 //!   second write, or if a refund is requested between the two writes. Readers then ignore the copy.
@@ -25,7 +27,8 @@ use futures::stream::{self, StreamExt, TryStreamExt};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use trivet_base::types::{
-    Action, Answer, Condition, Error, Operation, Reason, Result, Row, ScanRequest, Test, Timestamp, Write,
+    Action, Answer, Condition, Error, Level, Operation, Outcome, Reason, Result, Row, ScanRequest, Test, Timestamp,
+    Transaction, Write,
 };
 
 use super::document::{self, Order};
@@ -45,6 +48,8 @@ const PAGE_ROWS_MAX: usize = 256;
 const MOVES_AT_ONCE: usize = 8;
 /// Maximum number of attempts to write a copy while other runs keep changing it.
 const COPIES_MAX: usize = 4;
+/// Index of the condition on the copy, in the transaction that moves an order.
+const COPY_CONDITION: u32 = 0;
 /// How long a fence lasts. Delayed requests are accepted for up to 15 minutes, and clocks may differ by some minutes.
 const FENCE_TTL: Duration = Duration::from_secs(3_600);
 
@@ -97,10 +102,12 @@ enum ArchiveOutcome {
 
 /// The result of copying one version of an order into the archive.
 enum CopyOutcome {
+    /// The copy is written, and the same transaction has removed the order.
+    Moved,
     Written,
     /// Another run has copied this version.
     Present,
-    /// The archive has a later version.
+    /// The archive or the order has a later version.
     Outdated,
     /// The archive has another order under this id.
     IdTaken,
@@ -117,6 +124,29 @@ fn version_of(copy: &ArchivedCopy) -> Result<Timestamp> {
         let text = format!("a row of table {ORDERS_ARCHIVE} has no valid version: repair or remove the row");
         Error::new(Reason::PreconditionFailed, text)
     })
+}
+
+/// The write that replaces this version of an order by its fence.
+fn removal(key: &Bytes, order: &Order, version: Timestamp) -> Write {
+    let fence = Action::Put { value: Bytes::from_static(b"{}"), ttl_ms: Some(FENCE_TTL.as_millis() as u64) };
+    Write {
+        request: None,
+        conditions: vec![Condition { key: key.clone(), test: Test::Version(version) }],
+        operations: vec![
+            Operation { key: key.clone(), action: Action::Delete },
+            Operation { key: keys::fence(&order.order_id), action: fence },
+        ],
+    }
+}
+
+/// The transaction that writes a copy, if the archive has the `expected` row, and removes the order.
+fn moving(key: &Bytes, expected: Test, copy: Bytes, removal: Write) -> Transaction {
+    let put = Action::Put { value: copy, ttl_ms: None };
+    let mut transaction =
+        Transaction::default().when(ORDERS_ARCHIVE, key.clone(), expected).then(ORDERS_ARCHIVE, key.clone(), put);
+    transaction.conditions.extend(removal.conditions.into_iter().map(|condition| (ORDERS.to_owned(), condition)));
+    transaction.operations.extend(removal.operations.into_iter().map(|operation| (ORDERS.to_owned(), operation)));
+    transaction
 }
 
 impl Orders {
@@ -188,42 +218,43 @@ impl Orders {
             return Ok(ArchiveOutcome::Moved { order_id: order.order_id, resumed: false });
         }
 
-        // The copy comes first. After a crash between the two writes, the order is in both tables, never in neither.
         let copy = ArchivedCopy { order: document, version: row.timestamp.to_string(), archived_ms: now_ms };
         let resumed = match self.copy(&row.key, &order, &copy, row.timestamp).await? {
+            CopyOutcome::Moved => return Ok(ArchiveOutcome::Moved { order_id: order.order_id, resumed: false }),
             CopyOutcome::Written => false,
             CopyOutcome::Present => true,
             CopyOutcome::Outdated => return Ok(ArchiveOutcome::Changed),
             CopyOutcome::IdTaken => return Ok(ArchiveOutcome::Unreadable),
         };
 
-        let fence = Action::Put { value: Bytes::from_static(b"{}"), ttl_ms: Some(FENCE_TTL.as_millis() as u64) };
-        let write = Write {
-            request: None,
-            conditions: vec![Condition { key: row.key.clone(), test: Test::Version(row.timestamp) }],
-            operations: vec![
-                Operation { key: row.key, action: Action::Delete },
-                Operation { key: keys::fence(&order.order_id), action: fence },
-            ],
-        };
-        match self.table(ORDERS).batch(write).await?.body.applied {
+        // The copy has come first. After a crash before this write, the order is in both tables, never in neither.
+        match self.table(ORDERS).batch(removal(&row.key, &order, row.timestamp)).await?.body.applied {
             true => Ok(ArchiveOutcome::Moved { order_id: order.order_id, resumed }),
             false => Ok(ArchiveOutcome::Changed),
         }
     }
 
-    /// Makes sure that the archive has a copy of this version.
+    /// Makes sure that the archive has a copy of this version. If the cluster has transactions, the write of the copy
+    /// also removes the order.
     async fn copy(&self, key: &Bytes, order: &Order, copy: &ArchivedCopy, version: Timestamp) -> Result<CopyOutcome> {
         let value = document::encode(copy)?;
+        let is_atomic = self.client.level() >= Level::TRANSACTIONS;
         let mut expected = Test::Absent;
         for _ in 0..COPIES_MAX {
-            let written =
-                self.table(ORDERS_ARCHIVE).compare_and_swap(key.clone(), expected, Some(value.clone())).await?;
-            if written.body.applied {
-                return Ok(CopyOutcome::Written);
+            let written = if is_atomic {
+                self.commit(moving(key, expected, value.clone(), removal(key, order, version)), &[]).await?
+            } else {
+                self.table(ORDERS_ARCHIVE).compare_and_swap(key.clone(), expected, Some(value.clone())).await?
+            };
+            let Outcome { applied, observed, .. } = written.body;
+            if applied {
+                return Ok(if is_atomic { CopyOutcome::Moved } else { CopyOutcome::Written });
+            }
+            if observed.as_ref().is_some_and(|observed| observed.condition != COPY_CONDITION) {
+                return Ok(CopyOutcome::Outdated);
             }
 
-            let Some(current) = written.body.observed.as_ref().and_then(|observed| observed.current.as_ref()) else {
+            let Some(current) = observed.and_then(|observed| observed.current) else {
                 // Another client has deleted the copy since the last attempt.
                 expected = Test::Absent;
                 continue;

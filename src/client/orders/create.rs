@@ -24,7 +24,7 @@
 //!
 //! An archived order must not be created again. So a request that finds row 2 looks for the order in `orders` *and
 //! then* in the archive before it writes row 3. If the order is in neither table, it did not exist when the request
-//! read `orders`, because archiving copies an order before it deletes it.
+//! read `orders`, because archiving never deletes an order before it copies it.
 //!
 //! Until the write of row 3 arrives, another request may create the order, and the order may even be archived.
 //! Archiving leaves a fence for an hour (see `archive`), and this row prevents the write. After that hour, shards

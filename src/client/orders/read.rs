@@ -4,10 +4,10 @@
 //! the data must be. Read levels work on views as they do on tables: `at_least` with the token of a write waits until
 //! the view has applied that write.
 //!
-//! A read looks for an order in `orders` first and in the archive second. Archiving copies an order before it deletes
-//! it. So if a linearizable read finds the order in neither table, the order did not exist when the read began. The
-//! archive is always read with a linearizable read, because a lagging replica could miss an order that has just left
-//! `orders`.
+//! A read looks for an order in `orders` first and in the archive second. Archiving never deletes an order before it
+//! copies it. So if a linearizable read finds the order in neither table, the order did not exist when the read began.
+//! The archive is always read with a linearizable read, because a lagging replica could miss an order that has just
+//! left `orders`.
 
 use std::time::Duration;
 

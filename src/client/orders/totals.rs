@@ -1,8 +1,8 @@
 //! The totals of a user over live orders, which is one row of a view, or also over archived ones.
 //!
-//! An order is in both tables while it is being archived, and stays in both if that is interrupted. Two aggregate views
-//! would count it twice. So this file reads the user's rows of two lists, and counts each order id once. It reads the
-//! live orders first: archiving copies an order before it deletes it, so no order is missed.
+//! Two aggregate views advance separately, so they could count an order twice while it is being archived. So this file
+//! reads the user's rows of two lists, and counts each order id once. It reads the live orders first: archiving never
+//! deletes an order before it copies it, so no order is missed.
 
 use std::collections::HashMap;
 

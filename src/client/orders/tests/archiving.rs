@@ -97,6 +97,59 @@ async fn archiving_interrupted_at_any_write_is_finished_by_the_next_run() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn with_transactions_an_order_is_in_exactly_one_table_whichever_write_fails() {
+    for at in 0..2 {
+        for fault in [Fault::Lost, Fault::Unanswered] {
+            let store = Store::with_transactions().await;
+            let id = store.order_moved_through("cart-1", &[Status::Cancelled]).await;
+            store.pass_ms(DAY_MS);
+            store.fail(at, fault);
+            let has_failed = store.orders.archive(&older_than_a_day()).await.is_err();
+            let places = ["orders", "orders_archive"];
+            let found = places.map(|table| store.direct(|tables| tables.get(table, id.as_bytes())).is_some());
+            let stays = (at, fault) == (0, Fault::Lost);
+            assert_eq!((found, has_failed), ([stays, !stays], at == 0), "write {at} {fault:?}");
+            assert_eq!(store.direct(|tables| tables.get("orders", &keys::fence(&id))).is_some(), !stays);
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn with_transactions_a_changed_order_gets_no_archive_copy() {
+    let store = Store::with_transactions().await;
+    let id = store.order_moved_through("cart-1", &[Status::Paid, Status::Shipped, Status::Completed]).await;
+    store.pass_ms(DAY_MS);
+    store.before_write(0, move |tables| tables.move_as_released(&id, Status::Refunding));
+    let done = archive(&store, &older_than_a_day()).await;
+    assert_eq!((done.changed, done.order_ids.len()), (1, 0));
+    assert_eq!(store.direct(|tables| tables.keys("orders_archive")), Vec::<String>::new());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_transaction_finishes_the_archiving_of_a_run_without_transactions() {
+    for is_refunded in [false, true] {
+        let store = Store::with_transactions().await;
+        let id = store.order_moved_through("cart-1", &[Status::Paid, Status::Shipped, Status::Completed]).await;
+        store.pass_ms(DAY_MS);
+        let old = store.without_transactions().await;
+        old.pass_ms(0);
+        old.fail(1, Fault::Lost);
+        old.orders.archive(&older_than_a_day()).await.expect_err("copied, not deleted");
+        if is_refunded {
+            for (to, request) in [(Status::Refunding, "ask"), (Status::Refunded, "grant")] {
+                store.transition(&step(&id, to, request)).await.expect("moved");
+            }
+            store.pass_ms(DAY_MS);
+        }
+
+        let done = archive(&store, &older_than_a_day()).await;
+        assert_eq!((done.order_ids.len(), done.resumed), (1, u32::from(!is_refunded)));
+        let found = store.orders.get(&id, ReadLevel::Any).await.expect("found").body;
+        assert_eq!((found.archived, found.order.status == Status::Refunded), (true, is_refunded));
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn archiving_an_order_replaces_its_outdated_archive_copy() {
     let store = Store::start().await;
     let id = store.order_moved_through("cart-1", &[Status::Paid, Status::Shipped, Status::Completed]).await;
