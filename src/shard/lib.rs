@@ -25,7 +25,7 @@
 //! - `replicas` starts, finds, copies, checks and recovers the replicas of a node.
 //!
 //! All folders build on three files. `handle` defines [`Shard`], to which each feature adds its methods. `state` has
-//! the applied state, and `shared` passes it from the state machine to the readers.
+//! the applied state, with the `pauses` between writes, and `shared` passes it from the state machine to the readers.
 //!
 //! Invariants
 //! - Timestamps within a shard only grow: a command gets the timestamp `max(stamped, last + 1)`. Only the locks of
@@ -51,6 +51,7 @@ pub mod fuzz;
 mod handle;
 pub mod metrics;
 mod owners;
+mod pauses;
 mod proposing;
 mod reads;
 mod replicas;

@@ -13,6 +13,7 @@ use trivet_wire::proto::internal as log;
 use crate::changes::marks::DeliveryMarks;
 use crate::feeds::Feeds;
 use crate::owners::state::Ownership;
+use crate::pauses::{Pause, Pauses};
 use crate::transactions::{KeySpan, Pending};
 use crate::views::RoundState;
 
@@ -46,7 +47,8 @@ pub fn dated_in_future() -> Error {
     Error::invalid("the date in the request id is far in the future; correct the client's clock")
 }
 
-/// The applied state of a replica. Equal on all replicas at the same applied position.
+/// The applied state of a replica. Equal on all replicas at the same applied position, except for the pauses in
+/// `written`, on which no log entry depends.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct State {
     /// The table the shard belongs to.
@@ -121,6 +123,8 @@ pub struct Written {
     since: Timestamp,
     /// Timestamp of the last version before the last period of writing.
     before: Timestamp,
+    /// The longest pauses between earlier periods.
+    earlier: Pauses,
 }
 
 impl Written {
@@ -132,11 +136,13 @@ impl Written {
     /// Records a new version.
     pub fn note(&mut self, timestamp: Timestamp) {
         if timestamp.millis() > self.last.millis().saturating_add(PERIOD_GAP_MS) {
+            self.earlier.add(self.last_pause());
             self.before = self.last;
             self.since = timestamp;
         } else if timestamp < self.since {
             // A transaction has finished late.
             self.before = self.before.max(timestamp);
+            self.earlier.interrupt(timestamp);
         }
         self.last = self.last.max(timestamp);
     }
@@ -162,13 +168,25 @@ impl Written {
         }
     }
 
+    fn last_pause(&self) -> Pause {
+        Pause { from: self.before, to: self.since }
+    }
+
+    /// All known pauses, including the one since the last version.
+    fn pauses(&self) -> impl Iterator<Item = Pause> {
+        self.earlier.iter().chain([self.last_pause(), Pause { from: self.last, to: Timestamp::MAX }])
+    }
+
     /// Combines the summaries of two shards that are merged.
     fn and(&self, other: &Written) -> Written {
         if self.last == Timestamp::ZERO || other.last == Timestamp::ZERO {
             // One of the shards was never written to.
             return if self.last == Timestamp::ZERO { *other } else { *self };
         }
+
+        let shared = self.pauses().flat_map(|own| other.pauses().map(move |pause| pause.overlap(own)));
         Written {
+            earlier: shared.filter(|pause| pause.to < Timestamp::MAX).collect(),
             last: self.last.max(other.last),
             since: self.since.min(other.since),
             before: self.before.max(other.before),
@@ -323,7 +341,15 @@ impl State {
         if horizon > self.horizon {
             self.horizon = horizon;
             self.trimmed.raise(&self.start, self.written.until(horizon));
+            self.written.earlier.trim(horizon);
         }
+    }
+
+    /// Whether the shard still has the rows of `[start, end)` as they were at a version, which may lie before the
+    /// horizon.
+    pub(crate) fn has_rows_at(&self, start: &[u8], end: &[u8], at: Timestamp) -> bool {
+        at >= self.trimmed.within(start, end)
+            || self.written.earlier.iter().any(|pause| pause.from <= at && self.horizon < pause.to)
     }
 
     /// Adds the history of the right shard, which this shard absorbs: trimmed changes, times of writing, watermarks,
@@ -388,6 +414,7 @@ impl State {
             written_last: self.written.last.0,
             written_since: self.written.since.0,
             written_before: self.written.before.0,
+            written_pauses: self.written.earlier.to_log(),
             trimmed: (self.trimmed.parts.iter())
                 .map(|(start, upto)| log::Trimmed { start: start.clone(), upto: upto.0 })
                 .collect(),
@@ -426,6 +453,7 @@ impl State {
                 last: Timestamp(record.written_last),
                 since: Timestamp(record.written_since),
                 before: Timestamp(record.written_before),
+                earlier: Pauses::from_log(&record.written_pauses),
             },
             trimmed: Trimmed {
                 parts: record.trimmed.into_iter().map(|part| (part.start, Timestamp(part.upto))).collect(),

@@ -126,7 +126,7 @@ impl Shard {
             return Err(self.wrong_epoch());
         }
 
-        if Timestamp::ZERO < at && at < state.trimmed.within(start, end) {
+        if Timestamp::ZERO < at && !state.has_rows_at(start, end, at) {
             let text = format!(
                 "the view needs version {at}, but history reaches back to {}: begin the read again at a later one",
                 state.horizon
