@@ -109,6 +109,9 @@ pub async fn check_start(name: &str, global: &Global) -> Ended<()> {
     };
     let Ok(link) = watch.until("started", has_started).await else { return Ok(()) };
 
+    for warning in &link.status.warnings {
+        eprintln!("warning: link {name}: {warning}");
+    }
     match (link.state(), &link.status.error) {
         (LinkState::Stopped, _) if link.status.keep_from == Timestamp::ZERO => return refuse_stop(&link),
         (LinkState::Stopped, Some(error)) => eprintln!("trivet: link {name} has stopped: {error}"),

@@ -44,6 +44,8 @@ pub struct MysqlTable {
     pub columns: Vec<MysqlColumn>,
     /// The indexes of the columns of the primary key, each with whether it descends.
     pub primary: Vec<(usize, bool)>,
+    /// The names of the columns of its foreign keys.
+    referring: Vec<String>,
     kind: String,
     engine: String,
 }
@@ -75,6 +77,7 @@ impl MysqlTable {
         let found = conn.query_first(format!("SHOW CREATE TABLE {quoted}")).await?;
         let [_, definition] = found.as_ref().map(texts).unwrap_or_default();
         let definition: Vec<SqlToken> = tokens(&definition, 0).collect();
+        table.referring = referring_columns(&definition);
 
         let key = key_fields(scope, index);
         let columns = conn.query(format!("SHOW FULL COLUMNS FROM {quoted}")).await?;
@@ -144,6 +147,15 @@ impl MysqlTable {
         self.primary.iter().map(|(index, _)| &self.columns[*index])
     }
 
+    /// The copied columns of its primary and foreign keys in which different texts can be equal.
+    pub fn loose_key_columns(&self) -> impl Iterator<Item = &MysqlColumn> {
+        let is_in_key = |column: &MysqlColumn| {
+            self.referring.contains(&column.name) || self.key_columns().any(|key| key.name == column.name)
+        };
+        let loose = self.columns.iter().filter(|column| is_loose(&column.declared, &column.collation));
+        loose.filter(move |column| column.is_needed && is_in_key(column))
+    }
+
     /// The names of all columns.
     pub fn names(&self) -> Vec<String> {
         self.columns.iter().map(|column| column.name.clone()).collect()
@@ -180,6 +192,22 @@ impl MysqlColumn {
         let mapping = if self.kind.charset().is_some_and(Charset::differs_from_standard) { " mapped" } else { "" };
         format!("{} {} {}{form}{mapping};", self.name, self.declared, self.collation)
     }
+}
+
+/// Whether a column of this type and collation ignores case, accents or trailing spaces. An `ENUM` stores one spelling,
+/// and a `CHAR` is read without trailing spaces.
+fn is_loose(declared: &str, collation: &str) -> bool {
+    let is_varying = declared.starts_with("varchar");
+    let ignores_letters = collation.ends_with("_ci") || collation.contains("_ai_");
+    let ignores_spaces = !collation.is_empty() && !collation.contains("nopad") && !collation.contains("_0900_");
+    is_varying && ignores_spaces || (is_varying || declared.starts_with("char")) && ignores_letters
+}
+
+/// The columns of all foreign keys in the result of `SHOW CREATE TABLE`.
+fn referring_columns(definition: &[SqlToken]) -> Vec<String> {
+    let keys = definition.split(|token| token.word() == "foreign").skip(1);
+    let columns = keys.flat_map(|key| key.iter().take_while(|token| **token != SqlToken::Sign(')')));
+    columns.filter(|token| matches!(token, SqlToken::Quoted(_))).filter_map(SqlToken::name).map(String::from).collect()
 }
 
 /// The name of a table with its database, for SQL.

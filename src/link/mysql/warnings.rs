@@ -7,6 +7,7 @@ use super::catalog::Catalog;
 use super::gtid::Flavor;
 use super::server::{Server, version_numbers};
 use crate::context::Failure;
+use crate::source::loose_keys_warning;
 
 const VARIABLES: &str = "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('sync_binlog', 'binlog_expire_logs_seconds', \
     'expire_logs_days', 'binlog_expire_logs_auto_purge', 'read_only', 'gtid_slave_pos', 'gtid_binlog_pos', \
@@ -83,6 +84,7 @@ pub async fn refresh(server: &Server, catalog: &Catalog) -> Result<(), Failure> 
              such a table: exclude the virtual columns, or connect to the primary"
         ));
     }
+    warnings.extend(loose_keys_warning(loose_keys(catalog).into_iter()));
     catalog.warn("settings", warnings);
     Ok(())
 }
@@ -121,6 +123,16 @@ async fn replication(server: &Server, variables: &Values) -> Result<Replication,
         false if replicated.is_empty() || is_promoted => Replication::None,
         false => Replication::Stopped,
     })
+}
+
+/// The columns of keys in which different texts can be equal, each with its table.
+fn loose_keys(catalog: &Catalog) -> Vec<String> {
+    let mut columns = Vec::new();
+    for (index, name) in catalog.scope.tables.iter().enumerate() {
+        let Some(table) = catalog.table(index) else { continue };
+        columns.extend(table.loose_key_columns().map(|column| format!("{name}.{}", column.name)));
+    }
+    columns
 }
 
 /// The first virtual column that the link copies, with its table.

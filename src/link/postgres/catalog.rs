@@ -146,6 +146,10 @@ pub struct PostgresColumn {
     pub is_logged: bool,
     /// Whether it is generated and stored.
     pub is_stored: bool,
+    /// Whether it belongs to a foreign key.
+    pub is_referring: bool,
+    /// Whether its collation can call different texts equal.
+    pub has_loose_collation: bool,
     /// Whether the user may read it.
     pub is_readable: bool,
     /// Its version in release 0.4.0.

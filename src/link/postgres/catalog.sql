@@ -32,6 +32,10 @@ SELECT json_build_array(
                 SELECT json_build_object(
                     'name', attname, 'number', attnum, 'type_oid', atttypid::int8, 'released_version', a.xmin,
                     'is_stored', attgenerated = 's',
+                    'is_referring', EXISTS(
+                        SELECT FROM pg_constraint f WHERE f.conrelid = c.oid AND f.contype = 'f' AND attnum = ANY(f.conkey)),
+                    'has_loose_collation', EXISTS(
+                        SELECT FROM pg_collation l WHERE l.oid = attcollation AND NOT l.collisdeterministic),
                     'is_logged', attgenerated = '' OR (attgenerated::text = to_jsonb(p) ->> 'pubgencols') IS TRUE,
                     'is_readable', has_column_privilege(c.oid, attnum, 'SELECT') IS NOT FALSE)
                 FROM pg_attribute a WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped ORDER BY attnum),

@@ -8,7 +8,7 @@ use super::connection::quoted;
 use super::identity::{self, IdentityVerdict, VERSION_WITH_GENERATED};
 use super::problems::Problems;
 use super::values::Kind;
-use crate::source::Scope;
+use crate::source::{Scope, loose_keys_warning};
 
 /// A warning names at most this many tables or columns.
 const SHOWN_NAMES_MAX: usize = 3;
@@ -75,6 +75,13 @@ pub fn warnings(scope: &Scope, catalog: &Catalog, version: u32) -> Vec<String> {
     if let Some(names) = shown(omitted).filter(|_| scope.context.is_check()) {
         warnings.push(format!("the documents omit {names}, because the log lacks these generated columns"));
     }
+
+    let loose = tables().flat_map(|linked| {
+        let keys = linked.used_columns().filter(|it| it.is_referring || linked.table.primary.contains(&it.name));
+        let loose = keys.filter(|column| column.has_loose_collation || catalog.types.is_loose(column.type_oid));
+        loose.map(|column| format!("{}.{}", linked.table.name, column.name))
+    });
+    warnings.extend(loose_keys_warning(loose));
     warnings
 }
 

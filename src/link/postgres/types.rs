@@ -91,6 +91,11 @@ impl Types {
         (0..arrays).fold(kind, |inner, _| Kind::Array(Box::new(inner)))
     }
 
+    /// Whether a type ignores case or trailing spaces, as `citext` and `char(n)` do.
+    pub fn is_loose(&self, oid: u32) -> bool {
+        self.layers(oid).next().is_some_and(|base| matches!(base.input.as_str(), "citextin" | "bpcharin"))
+    }
+
     /// A number that is equal for types that print the same bytes alike. Zero for a missing type.
     pub fn format(&self, oid: u32) -> u32 {
         self.layers(oid).next().map_or(0, |base| if base.oid == VARCHAR { TEXT } else { base.oid })

@@ -9,7 +9,9 @@
 //! | `cursor` | the part of a log that has been read, in one form for all kinds of logs |
 //! | `shape` | builds the key and the document of a row from its columns |
 //! | `exclusions` | keeps an excluded column out after a rename |
+//! | `collations` | warns of keys that the database compares more loosely than Trivet |
 
+mod collations;
 mod cursor;
 mod event;
 mod exclusions;
@@ -18,6 +20,7 @@ mod listed;
 mod scope;
 mod shape;
 
+pub(crate) use self::collations::loose_keys_warning;
 pub use self::cursor::{COMMIT_STREAM, Cursor, Point, Span, has_transactions};
 pub use self::event::*;
 pub use self::exclusions::Exclusions;

@@ -2,6 +2,7 @@
 
 mod cascades;
 mod checks;
+mod collations;
 mod fixture;
 mod histories;
 mod keys;
@@ -66,6 +67,12 @@ async fn strange_values_and_old_character_sets_keep_their_rows() {
 #[ignore = "slice databases"]
 async fn cascades_reach_all_linked_descendants() {
     cascades::run(Engine::Mariadb).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn a_link_warns_of_keys_whose_collation_is_loose() {
+    collations::run(Engine::Mariadb).await;
 }
 
 mod long {

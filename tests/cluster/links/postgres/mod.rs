@@ -2,6 +2,7 @@
 
 mod advice;
 mod checks;
+mod collations;
 mod encodings;
 mod history;
 mod large;
