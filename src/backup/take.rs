@@ -123,6 +123,8 @@ struct BackupSelection {
     views: Vec<ViewEntry>,
     /// The views that are left out, because they are being built to replace others.
     replacements: Vec<String>,
+    /// The views that read tables outside the backup, each with these tables.
+    lacking: Vec<(String, BTreeSet<String>)>,
     /// The names of all tables of the cluster.
     existing: Vec<String>,
 }
@@ -143,6 +145,13 @@ impl BackupCommand<'_> {
         let mut selection = self.select().await?;
         for name in &selection.replacements {
             self.meter.note(&format!("{name} is left out, because it has not replaced its view yet"));
+        }
+        for (view, tables) in &selection.lacking {
+            let options: Vec<String> = tables.iter().map(|table| format!("--table {table}")).collect();
+            self.meter.note(&format!(
+                "the backup has only the definition of the view {view}, and lacks tables that its restore needs: add {}",
+                options.join(" ")
+            ));
         }
         for name in selection.existing.iter().filter(|name| self.options.tables.is_empty() && is_staging(name)) {
             self.meter.note(&format!("{name} is left out, because its restore has not finished"));
@@ -232,16 +241,19 @@ impl BackupCommand<'_> {
         let next: BTreeSet<String> = found.iter().map(|view| name_of_next(&view.table.table.name)).collect();
         let mut views = Vec::new();
         let mut replacements = Vec::new();
+        let mut lacking = Vec::new();
         for view in found {
             if !is_selected(&view.table.table.name) || !view.sources.iter().all(is_in_cut) {
                 continue;
             }
 
+            let absent: BTreeSet<String> = view.sources.iter().filter(|table| !is_selected(table)).cloned().collect();
             // The definition of a replacement has the name of the view that it replaces.
             let view = ViewEntry::from_details(view)?;
             if next.contains(&view.name) && view.definition["name"] != view.name.as_str() {
                 replacements.push(view.name);
             } else {
+                lacking.extend((!absent.is_empty()).then(|| (view.name.clone(), absent)));
                 views.push(view);
             }
         }
@@ -254,7 +266,7 @@ impl BackupCommand<'_> {
 
         let is_stored = |details: &TableDetails| details.table.view.is_none() && details.table.id != TableId::SYSTEM;
         let tables = all.into_iter().filter(|details| is_stored(details) && is_selected(&details.table.name)).collect();
-        Ok(BackupSelection { tables, views, replacements, existing })
+        Ok(BackupSelection { tables, views, replacements, lacking, existing })
     }
 
     fn scope(&self, full: bool) -> BackupScope {

@@ -98,7 +98,11 @@ async fn a_joined_view_follows_splits_renames_and_restores() {
         shop.fails(&format!("table drop {table} --yes"), 1, "drop v first");
         shop.fails(&format!("table truncate {table} --yes"), 1, "drop v first");
     }
-    shop.run("backup place").ok();
+    let whole = shop.run("backup place");
+    assert!(whole.code == 0 && !whole.said().contains("lacks tables"), "{}", whole.said());
+    let part = shop.run("backup part --table v --table orders");
+    let advice = "add --table lines --table products --table users";
+    assert!(part.code == 0 && part.said().contains(advice), "{}", part.said());
 
     for table in ["v", "users", "products"] {
         for shard in shop.cluster.shards(table).await {
