@@ -175,6 +175,15 @@ groups:
           summary: "A view has stopped at a bad document."
           remedy: "Correct or delete the document that `trivet view describe` names."
 
+      - alert: TrivetViewOmits
+        expr: max by (job, code) (trivet_problems{code="VIEW_OMITS"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A view leaves out documents or values that it cannot use."
+          remedy: "Find them with `trivet view describe` and `trivet view verify`. Correct the documents, or let the view's `where` exclude them."
+
       - alert: TrivetViewRebuilding
         expr: max by (job, code) (trivet_problems{code="VIEW_REBUILDING"}) > 0
         for: 1m

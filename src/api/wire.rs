@@ -34,8 +34,8 @@ pub mod wire {
             RulesChange, RulesPreview, RulesReport, SHARDS_MAX, Setting, SettingsChange, SettingsOutcome,
             SettingsReport, ShardDetails, ShardLoad, SlowCall, SlowCalls, SlowDetails, SlowEntry, SlowFilter,
             SlowGroup, SlowReport, SplitPoint, SplitReport, TableChange, TableDetails, TableLoad, TableLoads, Topology,
-            ViewDetails, ViewDocuments, ViewLag, ViewState, ViewVerification, role_definition, rule_definition,
-            table_definition, view_definition,
+            ViewDetails, ViewDocuments, ViewLag, ViewOmissions, ViewState, ViewVerification, role_definition,
+            rule_definition, table_definition, view_definition,
         };
 
         #[doc(hidden)]

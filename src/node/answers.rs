@@ -34,8 +34,8 @@ use crate::rules::{CountAsk, DemandAsk, RowBytesAsk, TrialAsk};
 use crate::security::CallersAsk;
 use crate::transactions::{CommitRecordAsk, HostsKeyAsk, PartnersAsk, TablePair};
 use crate::views::{
-    AwaitWriteAsk, CensusAsk, DocumentsAsk, PinAsk, ProgressAsk, ROUND_COMMAND, RoundPageAsk, RoundStatusAsk, StopsAsk,
-    VIEW_COMMAND, VerifyAsk, WatermarksAsk,
+    AwaitWriteAsk, CensusAsk, DocumentsAsk, OmissionsAsk, PinAsk, ProgressAsk, ROUND_COMMAND, RoundPageAsk,
+    RoundStatusAsk, StopsAsk, VIEW_COMMAND, VerifyAsk, WatermarksAsk,
 };
 
 /// Tells the leader of a shard to mark a log position, so that every replica can compute its checksum at this position.
@@ -196,6 +196,9 @@ impl Answers for Node {
                 }
                 StopsAsk::KIND => reply::<StopsAsk>(views.stops.answer(decode(&body)?)),
                 CensusAsk::KIND => reply::<CensusAsk>(views.censuses.answer(decode(&body)?).await),
+                OmissionsAsk::KIND => {
+                    reply::<OmissionsAsk>(decode::<OmissionsAsk>(&body)?.answer(member, deadline).await)
+                }
                 VerifyAsk::KIND => Ok(encode(&views.comparison.verify_each(decode(&body)?).await?)),
                 ProgressAsk::KIND => reply::<ProgressAsk>(Ok(views.comparison.pages(decode(&body)?))),
                 PinAsk::KIND => reply::<PinAsk>(decode(&body).map(|pins: PinAsk| pins.answer(member))),

@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use serde_json::Value;
 use trivet::client::Client;
-use trivet::types::{ReadLevel, ScanBounds};
+use trivet::types::{ProblemCode, ReadLevel, ScanBounds};
+use trivet::wire::admin::NewView;
 use trivet::wire::proto::v1::{CreateTableRequest, Partitioning};
 
 use crate::harness::{Cluster, eventually};
@@ -84,7 +85,7 @@ async fn a_view_that_must_not_skip_bad_documents_stops_until_they_are_corrected(
     assert_eq!(described(&cluster, "strict")["state"], "BUILDING");
     let said = cluster.trivet(&["view", "describe", "strict"]).ok();
     assert!(said.contains("STOPPED at b of orders"), "{said}");
-    crate::monitoring::reported(&cluster, trivet::types::ProblemCode::ViewStopped).await;
+    crate::monitoring::reported(&cluster, ProblemCode::ViewStopped).await;
     orders.put("b", r#"{"user_id": 3}"#).await.expect("corrected");
     wait_until_complete(&cluster, &client, "strict", &["a", "b", "c"]).await;
 
@@ -177,4 +178,76 @@ async fn a_view_that_skips_bad_documents_counts_and_lists_them() {
     assert!(counted >= 31.0, "only {counted} bad documents were counted");
     let described = described(&cluster, "lenient");
     assert_eq!(described["lags"], serde_json::json!([]), "the view has not stopped");
+}
+
+const REVENUE: &str = r#"
+name = "revenue"
+kind = "aggregate"
+shards = 3
+aggregates.total = "sum(amount)"
+[[sources]]
+table = "orders"
+partition_by = "user_id"
+"#;
+
+/// Waits until the description and the gauges of a view have these omissions.
+async fn omits(cluster: &Cluster, name: &str, documents: u32, values: u32) {
+    eventually("the description and the gauges have the omissions", || async {
+        let mut gauges = [0.0, 0.0];
+        for id in cluster.ids() {
+            let page = cluster.metrics(id).await;
+            for (sum, kind) in gauges.iter_mut().zip(["documents", "values"]) {
+                let series = format!("trivet_view_omitted_{kind}{{view=\"{name}\"}} ");
+                *sum += page.lines().find_map(|line| line.strip_prefix(&series)?.parse::<f64>().ok()).unwrap_or(0.0);
+            }
+        }
+
+        let omissions = described(cluster, name)["documents"]["omissions"].clone();
+        let is_right = omissions == serde_json::json!({"documents": documents, "values": values})
+            && gauges == [documents, values].map(f64::from);
+        if is_right { Ok(()) } else { Err(format!("{omissions} {gauges:?}")) }
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn the_omissions_of_views_are_described_and_reported_until_they_are_corrected() {
+    let cluster = Cluster::of(3).await;
+    cluster.create_hash_table("orders", 3).await;
+    let client = connect(&cluster).await;
+    let orders = client.table("orders");
+    let good = r#"{"user_id": 1, "shop": 1, "amount": 5}"#;
+    let unusable = r#"{"user_id": 1, "shop": 1, "amount": "five"}"#;
+    for (key, document) in [("a", good), ("b", "[]"), ("c", r#"{"user_id": null, "shop": 1}"#), ("d", unusable)] {
+        orders.put(key, document).await.expect("written");
+    }
+
+    // A view with groups has cuts and several steps.
+    let grouped = REVENUE.replace("revenue", "grouped") + "group_by = ['shop']";
+    for (name, definition) in [("revenue", REVENUE), ("grouped", &grouped)] {
+        client.admin().create_view(NewView::of(definition)).await.expect("created");
+        omits(&cluster, name, 2, 1).await;
+    }
+
+    crate::monitoring::reported(&cluster, ProblemCode::ViewOmits).await;
+    cluster.healthy().await;
+    let sentence = "the view revenue leaves out 2 bad documents, and counts an unusable value as null in 1 document";
+    for command in [&["view", "describe", "revenue"][..], &["view", "list"], &["cluster", "status"]] {
+        eventually("the command warns and succeeds", || async {
+            let finished = cluster.trivet(command);
+            if finished.code == 0 && finished.out.contains(sentence) { Ok(()) } else { Err(finished.said()) }
+        })
+        .await;
+    }
+
+    orders.delete("b").await.expect("deleted");
+    for key in ["c", "d"] {
+        orders.put(key, good).await.expect("corrected");
+    }
+    for name in ["revenue", "grouped"] {
+        omits(&cluster, name, 0, 0).await;
+    }
+    let status = cluster.trivet(&["cluster", "status"]).said();
+    assert!(!status.contains("VIEW_OMITS"), "{status}");
 }

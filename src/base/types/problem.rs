@@ -152,6 +152,9 @@ codes! {
     ReplicaLags = "REPLICA_LAGS", Error, "A voter lacks acknowledged writes, or is not open yet.",
         "Stop no other node until it has caught up. If that takes long, check the disk and the network of its node, \
          and the setting `balance.snapshot_mb_per_second`.";
+    ViewOmits = "VIEW_OMITS", Warning, "A view leaves out documents or values that it cannot use.",
+        "Find them with `trivet view describe` and `trivet view verify`. Correct the documents, or let the view's \
+         `where` exclude them.";
 }
 
 impl ProblemCode {

@@ -15,8 +15,16 @@ pub fn lines(view: &ViewDetails) -> String {
     let Some(found) = &view.documents else { return String::new() };
     let name = &view.table.table.name;
     let mut output = String::new();
+    output.extend(omitted(found, name).map(|warning| format!("  WARNING: {warning}\n")));
     if !found.unfit.is_empty() {
         output.push_str(&format!("  {}\n{}", count(found), reasons(found, "    ")));
+    }
+    // Only the description of an existing view has lags. A new view comes with a sample.
+    if !found.complete && found.omissions.is_none() && view.lags.is_some() {
+        output.push_str(&format!(
+            "  only a part of the sources was examined ({}); `trivet view verify {name}` finds all bad documents\n",
+            text::count(found.documents, "document")
+        ));
     }
 
     if found.unfit_until_rebuilt > 0 {
@@ -45,6 +53,11 @@ pub fn sample(found: &ViewDocuments) -> String {
     output
 }
 
+/// The warning about all that a view leaves out, if it counts that.
+fn omitted(found: &ViewDocuments, name: &str) -> Option<String> {
+    found.omissions?.warning(name)
+}
+
 /// One line for each reason why documents are bad.
 fn reasons(found: &ViewDocuments, indent: &str) -> String {
     let mut output = String::new();
@@ -61,7 +74,8 @@ fn reasons(found: &ViewDocuments, indent: &str) -> String {
 /// known.
 pub fn line(view: &ViewDetails) -> Option<String> {
     let found = view.documents.as_ref()?;
-    let mut output = Vec::new();
+    let mut output =
+        Vec::from_iter(omitted(found, &view.table.table.name).map(|warning| format!("WARNING: {warning}")));
     if !found.unfit.is_empty() {
         let reasons = found.unfit.iter().take(REASONS_SHOWN);
         let reasons: Vec<String> = reasons.map(|bad| format!("{} ({})", bad.why, bad.documents)).collect();
@@ -108,5 +122,6 @@ pub fn json(found: &ViewDocuments) -> Value {
         "fields_missing": lacking.collect::<Vec<_>>(),
         "left_out": found.left_out,
         "remarks": found.remarks,
+        "omissions": found.omissions.map(|omitted| json!({"documents": omitted.documents, "values": omitted.values})),
     })
 }

@@ -289,6 +289,7 @@ mod tests {
     };
     use trivet_wire::admin::{
         BadDocumentGroup, LackingField, ReplicaDetails, RowDifference, ShardDetails, TableDetails, ViewDocuments,
+        ViewOmissions,
     };
 
     use super::*;
@@ -360,6 +361,7 @@ mod tests {
             lacking: vec![lacking("usr", Some("user")), lacking("colour", None)],
             left_out: vec!["returns".to_owned()],
             remarks: vec![],
+            omissions: None,
         }
     }
 
@@ -370,6 +372,24 @@ mod tests {
 
     fn pretty(value: &Value) -> String {
         serde_json::to_string_pretty(value).expect("JSON") + "\n"
+    }
+
+    #[test]
+    fn a_description_states_the_omissions_or_that_it_has_examined_only_a_part() {
+        let described = |omissions| {
+            let documents = ViewDocuments { documents: 7, omissions, ..Default::default() };
+            ViewDetails { documents: Some(documents), ..view_in(ViewState::Ready, Some(vec![])) }
+        };
+        assert!(view(&described(None)).contains("only a part of the sources was examined (7 documents)"));
+        assert_eq!(documents::lines(&described(Some(ViewOmissions::default()))), "");
+
+        let omitting = described(Some(ViewOmissions::new(1, 2)));
+        let warning = "the view orders_by_user leaves out 1 bad document, and counts an unusable value as null in 2 \
+                       documents: `trivet view verify orders_by_user` names the bad documents";
+        assert_eq!(documents::lines(&omitting), format!("  WARNING: {warning}\n"));
+        assert!(views(std::slice::from_ref(&omitting)).contains(warning));
+        assert_eq!(view_json(&omitting)["warnings"], json!([warning]));
+        assert_eq!(view_json(&omitting)["documents"]["omissions"], json!({"documents": 1, "values": 2}));
     }
 
     #[test]

@@ -13,14 +13,15 @@ use trivet_projection::{Census, Definition, ViewSample};
 use trivet_wire::admin::{BadDocumentGroup, LackingField, ViewDocuments};
 
 /// Counts the documents in the sources of these views. Stops after about `time`, even if some documents are not
-/// examined yet. A single view may come with a `sample`.
+/// examined yet; the omissions cover these too. A single view may come with a `sample`.
 pub async fn documents_of(
     node: &Node,
     views: &[Arc<TableEntry>],
     time: Duration,
     sample: Option<ViewSample>,
 ) -> HashMap<TableId, ViewDocuments> {
-    let found = node.views().censuses.of_views(views, time).await;
+    let (found, omissions) =
+        futures::join!(node.views().censuses.of_views(views, time), node.views().omissions.of_views(views, time));
 
     let views = views.to_vec();
     let reported = on_view_thread(move || {
@@ -29,7 +30,8 @@ pub async fn documents_of(
             let view = view.descriptor.view.as_ref()?;
             // This node may be unable to read a definition that a newer release wrote.
             let definition = Definition::parse_without_expressions(&view.definition).ok()?;
-            Some((id, documents_for_clients(&definition, view.edition, found.get(&id)?, sample.as_ref())))
+            let examined = documents_for_clients(&definition, view.edition, found.get(&id)?, sample.as_ref());
+            Some((id, ViewDocuments { omissions: omissions.get(&id).copied(), ..examined }))
         };
         Ok(views.iter().filter_map(of_view).collect::<HashMap<_, _>>())
     });

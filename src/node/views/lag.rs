@@ -15,6 +15,7 @@ use trivet_base::types::{Position, Problem, ShardId, TableId};
 use trivet_shard::Shard;
 
 use super::bad_documents::Stops;
+use super::omissions::counts_omissions;
 use super::{metrics, problems};
 use crate::membership::Member;
 
@@ -126,6 +127,12 @@ impl Lags {
                 ::metrics::gauge!(metrics::VIEW_LAG, "view" => former).set(0.0);
             }
             ::metrics::counter!(metrics::VIEW_BAD_DOCUMENTS, "view" => name.clone()).increment(0);
+            if counts_omissions(entry, &directory) {
+                // The series of a new view appear together, before its first report.
+                for gauge in [metrics::VIEW_OMITTED_DOCUMENTS, metrics::VIEW_OMITTED_VALUES] {
+                    ::metrics::gauge!(gauge, "view" => name.clone()).increment(0.0);
+                }
+            }
             ::metrics::gauge!(metrics::VIEW_LAG, "view" => name.clone()).set(lag);
             found.extend(problems::for_view(&entry.descriptor, lag, stopped));
         }

@@ -8,6 +8,10 @@ pub const VIEW_INTAKES: &str = "trivet_view_intakes_total";
 pub const VIEW_INTAKES_REFUSED: &str = "trivet_view_intakes_refused_total";
 /// Documents that could not be applied to a view.
 pub const VIEW_BAD_DOCUMENTS: &str = "trivet_view_bad_documents_total";
+/// Bad documents that a view leaves out now.
+pub const VIEW_OMITTED_DOCUMENTS: &str = "trivet_view_omitted_documents";
+/// Documents in a view with an unusable value that counts as null.
+pub const VIEW_OMITTED_VALUES: &str = "trivet_view_omitted_values";
 /// How often a source had already trimmed changes that a view still needed.
 pub const VIEW_FELL_BEHIND: &str = "trivet_view_fell_behind_total";
 /// Rows of views compared with their sources.
@@ -32,6 +36,11 @@ pub fn describe() {
     metrics::describe_counter!(
         VIEW_FELL_BEHIND,
         "How often a source had already trimmed changes that a view still needed"
+    );
+    metrics::describe_gauge!(VIEW_OMITTED_DOCUMENTS, "Bad documents that the view leaves out; one node reports them");
+    metrics::describe_gauge!(
+        VIEW_OMITTED_VALUES,
+        "Documents in the view with an unusable value that counts as null; one node reports them"
     );
     metrics::describe_counter!(VIEW_ROWS_VERIFIED, "Rows of views compared with their sources");
     metrics::describe_counter!(VIEW_SOURCE_ROWS_SCANNED, "Rows of sources that comparisons of views have scanned");

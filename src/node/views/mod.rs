@@ -25,7 +25,7 @@
 //! - `projector` compiles definitions, and has the threads on which all of these evaluate them.
 //! - `meter` measures the load of clients.
 //! - `bad_documents` reports the bad document at which a view has stopped, and `census` counts bad documents: those
-//!   that the definition of the view cannot use.
+//!   that the definition of the view cannot use. `omissions` reads the exact numbers that newer views keep.
 //!
 //! Out of scope: how fresh a replica of a view is, and reads of views (`router`).
 
@@ -42,6 +42,7 @@ mod lag;
 mod marks;
 mod meter;
 pub mod metrics;
+mod omissions;
 mod page;
 mod pins;
 mod positions;
@@ -63,6 +64,8 @@ mod workers;
 
 pub use bad_documents::{BadDocument, Stops, StopsAsk};
 pub use census::{CensusAsk, Censuses, SourceCensus};
+pub use omissions::OmissionCounts;
+pub(crate) use omissions::OmissionsAsk;
 pub(crate) use pins::PinAsk;
 pub(crate) use progress::ProgressAsk;
 pub use progress::verify_on;
@@ -120,6 +123,9 @@ pub struct Views {
     pub comparison: Arc<Comparison>,
     /// Counts the bad documents of each view.
     pub censuses: Censuses,
+    /// Reads how many documents and values each view leaves out.
+    #[doc(hidden)]
+    pub omissions: Arc<OmissionCounts>,
     /// Maintains the views with cuts.
     #[doc(hidden)]
     pub rounds: Arc<Rounds>,
@@ -143,11 +149,16 @@ impl Views {
         let scrub = Live::new(scrub);
         spawn(scrub::run(comparison.clone(), scrub.clone()));
 
-        Views { shards, stops, comparison, censuses: Censuses::new(member.clone()), rounds, scrub, problems }
+        let omissions = Arc::new(OmissionCounts::new(member.clone()));
+        spawn(omissions.clone().keep_reporting());
+
+        Views { shards, stops, comparison, censuses: Censuses::new(member.clone()), omissions, rounds, scrub, problems }
     }
 
     /// The problems of the views that this node maintains.
     pub fn problems(&self) -> Vec<Problem> {
-        self.problems.lock().clone()
+        let mut problems = self.problems.lock().clone();
+        problems.extend(self.omissions.problems());
+        problems
     }
 }

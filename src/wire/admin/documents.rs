@@ -31,6 +31,47 @@ pub struct ViewDocuments {
     pub left_out: Vec<String>,
     /// Further findings, as sentences: for example rows that a merged view hides, or numbers that sort as texts.
     pub remarks: Vec<String>,
+    /// What the whole view leaves out, however few documents were examined. `None` if the view follows the rules of
+    /// release 0.5.0 or an earlier one, or if one of its shards has not answered.
+    pub omissions: Option<ViewOmissions>,
+}
+
+/// The exact numbers of documents that a view cannot use, in whole or in part.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ViewOmissions {
+    /// Number of documents that the view leaves out.
+    pub documents: u64,
+    /// Number of documents that are in the view, although one of their values is unusable and counts as null.
+    pub values: u64,
+}
+
+impl ViewOmissions {
+    /// The omissions with these numbers.
+    pub fn new(documents: u64, values: u64) -> ViewOmissions {
+        ViewOmissions { documents, values }
+    }
+
+    /// States the numbers for the view of this name. `None` if it omits nothing.
+    pub fn sentence(&self, name: &str) -> Option<String> {
+        let documents = format!("leaves out {}", text::count(self.documents, "bad document"));
+        let values = format!("counts an unusable value as null in {}", text::count(self.values, "document"));
+        match (self.documents, self.values) {
+            (0, 0) => None,
+            (_, 0) => Some(format!("the view {name} {documents}")),
+            (0, _) => Some(format!("the view {name} {values}")),
+            _ => Some(format!("the view {name} {documents}, and {values}")),
+        }
+    }
+
+    /// The [sentence](Self::sentence) with the next step.
+    pub fn warning(&self, name: &str) -> Option<String> {
+        let step = match self.documents {
+            0 => "check the fields that its calculations and aggregates read".to_owned(),
+            _ => format!("`trivet view verify {name}` names the bad documents"),
+        };
+        self.sentence(name).map(|sentence| format!("{sentence}: {step}"))
+    }
 }
 
 impl ViewDocuments {
@@ -54,7 +95,7 @@ impl ViewDocuments {
 
     /// All findings as sentences, for the view of this name.
     pub(super) fn warnings(&self, name: &str) -> Vec<String> {
-        let mut warnings = Vec::new();
+        let mut warnings = Vec::from_iter(self.omissions.and_then(|omissions| omissions.warning(name)));
         let examined = text::count(self.documents, "examined document");
         if !self.unfit.is_empty() {
             let reason = |bad: &BadDocumentGroup| {
@@ -129,6 +170,7 @@ impl From<ViewDocuments> for v1::ViewDocuments {
             lacking: found.lacking.into_iter().map(lacking).collect(),
             left_out: found.left_out,
             remarks: found.remarks,
+            omissions: found.omissions.map(|of| v1::ViewOmissions { documents: of.documents, values: of.values }),
         }
     }
 }
@@ -157,6 +199,7 @@ impl From<v1::ViewDocuments> for ViewDocuments {
             lacking: found.lacking.into_iter().map(lacking).collect(),
             left_out: found.left_out,
             remarks: found.remarks,
+            omissions: found.omissions.map(|of| ViewOmissions::new(of.documents, of.values)),
         }
     }
 }
@@ -184,6 +227,7 @@ mod tests {
             lacking: vec![lacking("usr", Some("user")), lacking("x", None)],
             left_out: vec!["returns".to_owned()],
             remarks: vec!["a field is unused".to_owned()],
+            omissions: Some(ViewOmissions::new(6, 3)),
         };
         assert_eq!(found.bad_documents(), 5);
         assert_eq!(ViewDocuments::from(v1::ViewDocuments::from(found.clone())), found);

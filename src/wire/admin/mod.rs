@@ -32,7 +32,7 @@ pub use backup::{AccessEntry, Renaming};
 pub use balance::{BalanceReport, NodeShare};
 pub use checksums::{ChecksumReport, Content, ReplicaChecksum};
 pub use cluster::{ClusterStatus, NodeDetails, Topology};
-pub use documents::{BadDocumentGroup, LackingField, ViewDocuments};
+pub use documents::{BadDocumentGroup, LackingField, ViewDocuments, ViewOmissions};
 #[doc(hidden)]
 pub use former_names::*;
 pub use levels::{HistoryHold, LevelReport};

@@ -65,6 +65,7 @@ from trivet.results import (
     ViewDocuments,
     ViewInfo,
     ViewLag,
+    ViewOmissions,
     ViewRow,
     Written,
 )
@@ -129,6 +130,7 @@ __all__ = [
     "ViewDocuments",
     "ViewInfo",
     "ViewLag",
+    "ViewOmissions",
     "ViewRow",
     "Watch",
     "Written",

@@ -224,6 +224,16 @@ class ViewLag:
 
 
 @dataclass(frozen=True, slots=True)
+class ViewOmissions:
+    """The exact numbers of documents that a view cannot use, in whole or in part."""
+
+    documents: int
+    """How many documents the view leaves out."""
+    values: int
+    """How many documents are in the view, although one of their values is unusable and counts as null."""
+
+
+@dataclass(frozen=True, slots=True)
 class ViewDocuments:
     """How the documents of a view's sources match its definition."""
 
@@ -242,6 +252,8 @@ class ViewDocuments:
     """The sources of which `where` excludes every document."""
     changed_by_rebuild: int
     """How many other documents a rebuild would add, remove or sort differently."""
+    omissions: ViewOmissions | None = None
+    """What the whole view leaves out. `None` if it follows the rules of 0.5.0 or earlier, or a shard is silent."""
 
 
 @dataclass(frozen=True, slots=True)

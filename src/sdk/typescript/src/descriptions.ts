@@ -68,6 +68,11 @@ export interface ViewDocuments {
   readonly leftOut: string[];
   /** How many other documents a rebuild would add, remove or sort differently. */
   readonly changedByRebuild: number;
+  /**
+   * The exact numbers of documents that the whole view leaves out, and of those with an unusable value that counts as
+   * null. Absent if the view follows the rules of 0.5.0 or earlier, or a shard is silent.
+   */
+  readonly omissions?: { readonly documents: number; readonly values: number } | undefined;
 }
 
 /** @internal */

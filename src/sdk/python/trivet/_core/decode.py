@@ -131,6 +131,7 @@ def _lag(lag: admin.ViewLag) -> results.ViewLag:
 
 
 def _view_documents(found: admin.ViewDocuments) -> results.ViewDocuments:
+    omissions = results.ViewOmissions(found.omissions.documents, found.omissions.values)
     return results.ViewDocuments(
         documents=found.documents,
         complete=found.complete,
@@ -140,6 +141,7 @@ def _view_documents(found: admin.ViewDocuments) -> results.ViewDocuments:
         lacking=[results.LackingField(lack.table, lack.field, lack.nearest) for lack in found.lacking],
         left_out=list(found.left_out),
         changed_by_rebuild=found.changed_by_rebuild,
+        omissions=omissions if found.HasField("omissions") else None,
     )
 
 

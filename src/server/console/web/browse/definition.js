@@ -59,9 +59,17 @@ function findings({ lags, documents: found }) {
   const example = ({ table, key }) => keyLink(table, fromBase64(key));
   return [
     ...lags.flatMap((one) => one.stoppedAt).map((bad) => ['The view has stopped at ', example(bad), ` of ${bad.table}: `, visible(bad.why)]),
+    ...omissions(found?.omissions),
     ...(found?.unfit ?? []).map((bad) => [`${count(Number(bad.documents), 'bad document')} in ${bad.table}, such as `, example(bad), ': ', visible(bad.why)]),
     ...(found?.lacking ?? []).map(({ table, field, nearest }) => [`No document of ${table} has the field `, data(field), '.', nearest && [' Did you mean ', data(nearest), '?']]),
     ...(found?.leftOut ?? []).map((table) => sentence(`the \`where\` of the definition excludes every document of ${table}`)),
     ...(found?.remarks ?? []).map((remark) => visible(remark)),
   ];
+}
+
+function omissions({ documents: leftOut = 0, values = 0 } = {}) {
+  return [
+    Number(leftOut) > 0 && sentence(`the view leaves out ${count(Number(leftOut), 'bad document')}; \`trivet view verify\` names the bad documents`),
+    Number(values) > 0 && sentence(`the view counts an unusable value as null in ${count(Number(values), 'document')}`),
+  ].filter(Boolean);
 }
