@@ -197,10 +197,11 @@ async fn a_filter_gets_one_warning_if_no_row_of_any_page_or_shard_could_answer_i
         .expect("written");
 
     for (test, count, warning) in [
-        ("coupon != y", 40, None),
+        ("coupon absent", 39, None),
+        ("coupon != y", 40, Some("rows without a value in coupon pass")),
         ("at != later", 40, None),
         ("items.id = tea", 1, None),
-        ("cupon != y", 40, Some("no examined row has the field cupon")),
+        ("cupon absent", 40, Some("no examined row has the field cupon")),
         ("items.name = tea", 0, Some("no examined row has the field items.name")),
         ("total > 1", 0, Some("total holds texts in the examined rows, but is compared with a number")),
     ] {
@@ -226,7 +227,7 @@ async fn a_filter_gets_one_warning_if_no_row_of_any_page_or_shard_could_answer_i
         assert_eq!(printed.json()["count"], count, "{test}");
     }
 
-    let stopped = cluster.trivet(&["scan", "t", "--filter", "cupon != y", "--limit", "1"]);
+    let stopped = cluster.trivet(&["scan", "t", "--filter", "cupon absent", "--limit", "1"]);
     assert_eq!(stopped.err.matches("warning: no examined row").count(), 1, "{stopped:?}");
     // The only row with a coupon lies beyond the bounds.
     assert_eq!(warnings_by_http(&cluster, "prefix=2&filter=coupon%3Dx").await.len(), 1);

@@ -13,27 +13,31 @@ const SKIPPED_LIST: u8 = 1 << 7;
 
 /// What the examined rows have had at the path of each test. The default is that of a scan that begins.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Evidence([u8; FILTER_TESTS_MAX]);
+pub struct Evidence {
+    seen: [u8; FILTER_TESTS_MAX],
+    /// One bit for each test with `!=` that has passed a row of this page without a value.
+    passed_nulls: u16,
+}
 
 impl Evidence {
     /// The evidence of a scan in which every test has met every type, so that no further row can cause a doubt.
     pub fn settled() -> Evidence {
-        Evidence([JsonTypes::ALL.bits(); FILTER_TESTS_MAX])
+        Evidence::from_bytes([JsonTypes::ALL.bits(); FILTER_TESTS_MAX])
     }
 
     /// Reads [`Evidence::to_bytes`]. All bytes are valid.
     pub fn from_bytes(bytes: [u8; FILTER_TESTS_MAX]) -> Evidence {
-        Evidence(bytes)
+        Evidence { seen: bytes, passed_nulls: 0 }
     }
 
     /// The form that a cursor carries.
     pub fn to_bytes(self) -> [u8; FILTER_TESTS_MAX] {
-        self.0
+        self.seen
     }
 
     /// Ends the doubts about one test of the filter, which has a warning already.
     pub fn settle(&mut self, place: usize) {
-        self.0[place] |= JsonTypes::ALL.bits();
+        self.seen[place] |= JsonTypes::ALL.bits();
     }
 
     /// Whether each test has met its field with the types of its operands.
@@ -69,11 +73,32 @@ impl Evidence {
         self.of_tests(filter).filter(|(_, bits)| bits & SKIPPED_LIST != 0).map(warning).collect()
     }
 
+    /// A warning for each test with `!=` that has passed a row without a value.
+    pub fn passed_nulls(&self, filter: &RowFilter<'_>) -> Vec<String> {
+        let warning = |(_, test): (usize, &Predicate<'_>)| {
+            let path = &test.written.path;
+            format!(
+                "rows without a value in {path} pass `!=` and `not in`, unlike in SQL: check the field's name, or add \
+                 the filters `{path} present` and `{path} != null`"
+            )
+        };
+        let tests = filter.tests().iter().enumerate();
+        tests.filter(|(place, test)| self.passed_nulls >> place & 1 == 1 && !test.has_warning).map(warning).collect()
+    }
+
+    /// Notes the tests, one bit each, that have passed a row without a value. Their warning ends other doubts.
+    pub(super) fn note_passed_nulls(&mut self, tests: u16) {
+        if tests & !self.passed_nulls != 0 {
+            self.passed_nulls |= tests;
+            (0..FILTER_TESTS_MAX).filter(|place| tests >> place & 1 == 1).for_each(|place| self.settle(place));
+        }
+    }
+
     pub(super) fn note(&mut self, place: usize, found: JsonTypes, has_skipped_list: bool) {
-        self.0[place] |= found.bits() | EXAMINED | if has_skipped_list { SKIPPED_LIST } else { 0 };
+        self.seen[place] |= found.bits() | EXAMINED | if has_skipped_list { SKIPPED_LIST } else { 0 };
     }
 
     fn of_tests<'f, 'a>(&self, filter: &'f RowFilter<'a>) -> impl Iterator<Item = (&'f Predicate<'a>, u8)> {
-        filter.tests().iter().zip(self.0)
+        filter.tests().iter().zip(self.seen)
     }
 }

@@ -87,10 +87,16 @@ impl<'a> RowFilter<'a> {
     pub fn passes(&self, value: &[u8], evidence: &mut Evidence) -> bool {
         let findings = self.in_document(value);
         let mut passes = findings.is_some();
+        let mut unlike_sql = 0;
         for (place, (test, bits)) in self.tests.iter().zip(findings.unwrap_or_default().to_le_bytes()).enumerate() {
             let found = JsonTypes::from_bits(bits);
             evidence.note(place, found, bits & SKIPPED_LIST != 0);
             passes &= test.passes(found, bits & MATCHED != 0);
+            unlike_sql |= u16::from(test.passes_unlike_sql(found)) << place;
+        }
+
+        if passes {
+            evidence.note_passed_nulls(unlike_sql);
         }
         passes
     }

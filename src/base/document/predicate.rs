@@ -24,6 +24,8 @@ pub struct Predicate<'a> {
     pub operand_types: JsonTypes,
     /// Whether `present` and `absent` take a null for an absent field.
     pub null_is_absent: bool,
+    /// Whether the definition of a view gives the test a warning, which makes those from rows needless.
+    pub has_warning: bool,
     /// Sorted, and in the form in which they are compared.
     texts: Vec<Cow<'a, [u8]>>,
     /// Sorted.
@@ -46,6 +48,7 @@ impl<'a> Predicate<'a> {
             steps: path::steps(&written.path).map_err(|cause| refuse(format!("the path {cause}")))?,
             operand_types: JsonTypes::default(),
             null_is_absent: false,
+            has_warning: false,
             texts: Vec::new(),
             numbers: Vec::new(),
             words: Vec::new(),
@@ -105,6 +108,14 @@ impl<'a> Predicate<'a> {
             Comparison::NotEqual => !has_matched,
             _ => has_matched,
         }
+    }
+
+    /// Whether SQL would leave out a row that has passed with these types at the path. `flag != true` is exempt, because
+    /// its twin is `IS NOT TRUE`.
+    pub(super) fn passes_unlike_sql(&self, found: JsonTypes) -> bool {
+        self.written.comparison == Comparison::NotEqual
+            && self.operand_types != JsonTypes::BOOLEAN
+            && JsonTypes::NULL.contains(found)
     }
 }
 

@@ -66,10 +66,9 @@ impl<'a> PageFilter<'a> {
         if let Some((name, shape)) = view {
             for (place, test) in filter.tests_mut().iter_mut().enumerate() {
                 test.null_is_absent = shape.null_is_absent(&test.steps);
-                if scan.cursor.is_none()
-                    && let Some(warning) = shape.warning(name, test)
-                {
-                    warnings.push(warning);
+                if let Some(warning) = shape.warning(name, test) {
+                    warnings.extend(scan.cursor.is_none().then_some(warning));
+                    test.has_warning = true;
                     evidence.settle(place);
                 }
             }
@@ -93,7 +92,9 @@ impl<'a> PageFilter<'a> {
     /// Adds the warnings to a page that has its cursor. `is_own` is false if another node has built the page, which has
     /// received the evidence of this one.
     pub(super) fn add_warnings(&self, page: &mut Page, is_own: bool) {
-        let mut warnings = [self.warnings.clone(), self.evidence.skipped_lists(&self.filter)].concat();
+        let mut warnings = self.warnings.clone();
+        warnings.extend(self.evidence.skipped_lists(&self.filter));
+        warnings.extend(self.evidence.passed_nulls(&self.filter));
         warnings.append(&mut page.warnings);
         if is_own {
             let doubts = self.evidence.doubts(&self.filter);
@@ -154,6 +155,21 @@ mod tests {
         assert_eq!(warning_counts(&disproved), [(0, 1), (0, 0), (0, 0)]);
         assert_eq!(disproved[1].cursor, Some("position".into()));
         assert_eq!(warning_counts(&pages(&["a > x", "a < y"], &rows, Level::NEWEST)), [(0, 1), (0, 1), (1, 0)]);
+    }
+
+    #[test]
+    fn a_test_that_passes_a_row_without_a_value_warns_unless_another_test_excludes_the_row() {
+        let rows = [r#"{"a": "x"}"#, r#"{"a": null}"#, "{}"];
+        let warned = |tests: &[&str]| -> Vec<usize> {
+            pages(tests, &rows, Level::NEWEST).iter().map(|page| page.warnings.len()).collect()
+        };
+        assert_eq!(warned(&["a != y"]), [0, 1, 1]);
+        assert_eq!(warned(&["a not in y,z"]), [0, 1, 1]);
+        assert_eq!(warned(&["a != null"]), [0, 0, 1]);
+        assert_eq!(warned(&["a != y", "a present", "a != null"]), [0, 0, 0]);
+
+        let flags = pages(&["deleted != true"], &[r#"{"deleted": true}"#, "{}"], Level::NEWEST);
+        assert_eq!(warning_counts(&flags), [(0, 0), (0, 0)]);
     }
 
     #[test]

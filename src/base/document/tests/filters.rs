@@ -165,7 +165,7 @@ fn in_takes_a_bounded_list_of_scalars() {
 fn a_test_is_doubted_if_its_field_was_always_missing_or_of_another_type() {
     let rows = [r#"{"at": 5, "zip": null, "tags": [], "to": {}}"#, r#"{"at": 6, "zip": "01", "note": null}"#, "7"];
     for (test, doubt) in [
-        ("stauts != paid", Some("no examined row has the field stauts")),
+        ("stauts = paid", Some("no examined row has the field stauts")),
         ("stauts present", Some("no examined row has the field stauts")),
         ("at >= 2020-01-01", Some("at holds numbers in the examined rows, but is compared with a text: give a number")),
         ("zip in 01,10115", Some("zip holds texts in the examined rows, but is compared with a number")),

@@ -109,9 +109,10 @@ def test_a_question_that_cannot_work_is_logged_once(
         return record.getMessage()
 
     caplog.clear()
-    assert len(table.scan(filter=[("coupon", "!=", "y")]).all()) == 12
+    assert len(table.scan(filter=[("coupon", "==", "x")]).all()) == 1
     assert caplog.messages == []
-    assert "the field cupon" in warning_of(table.count(filter=[("cupon", "!=", "y")]), 12)
-    assert "the field cupon" in warning_of(len(table.scan(filter=[("cupon", "!=", "y")], limit=2).all()), 2)
+    assert "without a value in coupon" in warning_of(table.count(filter=[("coupon", "!=", "y")]), 12)
+    assert "the field cupon" in warning_of(table.count(filter=[("cupon", "==", "y")]), 0)
+    assert "the field cupon" in warning_of(len(table.scan(filter=[("cupon", "exists", False)], limit=2).all()), 2)
     assert "no field user, only at" in warning_of(view.lookup("ana", filter=[("user", "==", "ana")]).all(), [])
     assert "at holds numbers" in warning_of(view.lookup("ana", where=[("at", ">", "2020-01-01")]).all(), [])

@@ -108,9 +108,10 @@ test("a question that cannot work gives one warning", async (t) => {
     deepEqual([found, warnings.length], [expected, 1]);
     match(warnings.pop() ?? "", warning);
   };
-  equal((await table.scan({ filter: [["coupon", "!=", "y"]] }).toArray()).length, 12);
+  equal((await table.scan({ filter: [["coupon", "==", "x"]] }).toArray()).length, 1);
   equal(warnings.length, 0);
-  const filter: FieldTest[] = [["cupon", "!=", "y"]];
+  warns(await table.count({ filter: [["coupon", "!=", "y"]] }), 12, /without a value in coupon/);
+  const filter: FieldTest[] = [["cupon", "absent"]];
   warns(await table.count({ filter }), 12, /the field cupon/);
   warns((await table.scan({ filter, limit: 2 }).toArray()).length, 2, /the field cupon/);
   warns((await view.lookup("ana", { filter }).toArray()).length, 12, /no field cupon, only at/);
