@@ -129,6 +129,6 @@ impl Definition {
 /// Whether the argument of an aggregate calls a function with several arguments, or is SQL's `CASE`.
 fn is_surely_calculation(argument: &str) -> bool {
     let has_call = argument.split('(').rev().skip(1).any(|before| before.ends_with(char::is_alphanumeric));
-    (is_calculation(argument) && has_call && argument.contains(','))
-        || argument.to_ascii_lowercase().starts_with("case when ")
+    let is_case = argument.split_whitespace().take(2).map(str::to_ascii_lowercase).eq(["case", "when"]);
+    is_case || (is_calculation(argument) && has_call && argument.contains(','))
 }

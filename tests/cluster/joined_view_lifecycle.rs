@@ -135,7 +135,8 @@ async fn a_joined_view_is_previewed_described_and_replaced() {
     let planned = shop.run("view create v.toml --replace --dry-run -o json").json();
     let rows = planned["preview"]["rows"].as_array().expect("rows");
     assert!(rows.iter().any(|row| value_of(row) == order("Ana", "Lamp")), "{planned}");
-    assert_eq!(planned["warnings"], json!([]));
+    assert_eq!(planned["warnings"].as_array().map(Vec::len), Some(1), "{planned}");
+    shop.fails("view create v.toml --replace --dry-run", 0, r#"use a fetch with key = "{user_id}" instead"#);
     shop.fails("view create v.toml --replace --dry-run", 0, "join.user: 1 of 2 sampled documents unmatched");
     shop.fails("watch v --limit 0", 0, "lack its fetched fields");
 
