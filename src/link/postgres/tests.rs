@@ -120,7 +120,7 @@ fn description(partitions: &[(u32, bool)]) -> Description {
     let column = |name, number| {
         serde_json::json!({
             "name": name, "number": number, "type_oid": 0, "is_logged": true, "is_stored": false, "is_readable": true,
-            "released_version": "70",
+            "released_version": "70", "is_referring": false, "has_loose_collation": false,
         })
     };
     let part = |&(oid, began_empty): &(u32, bool)| {
