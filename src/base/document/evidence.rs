@@ -4,6 +4,7 @@ use super::FILTER_TESTS_MAX;
 use super::filter::RowFilter;
 use super::json_types::JsonTypes;
 use super::predicate::Predicate;
+use super::surprises::{RowOutcome, Surprises, places};
 use crate::types::Level;
 
 /// In the byte of a test: at least one row was examined.
@@ -15,8 +16,8 @@ const SKIPPED_LIST: u8 = 1 << 7;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Evidence {
     seen: [u8; FILTER_TESTS_MAX],
-    /// One bit for each test with `!=` that has passed a row of this page without a value.
-    passed_nulls: u16,
+    /// Those of the current page. A cursor does not carry them.
+    surprises: Surprises,
 }
 
 impl Evidence {
@@ -27,7 +28,7 @@ impl Evidence {
 
     /// Reads [`Evidence::to_bytes`]. All bytes are valid.
     pub fn from_bytes(bytes: [u8; FILTER_TESTS_MAX]) -> Evidence {
-        Evidence { seen: bytes, passed_nulls: 0 }
+        Evidence { seen: bytes, surprises: Surprises::default() }
     }
 
     /// The form that a cursor carries.
@@ -73,25 +74,14 @@ impl Evidence {
         self.of_tests(filter).filter(|(_, bits)| bits & SKIPPED_LIST != 0).map(warning).collect()
     }
 
-    /// A warning for each test with `!=` that has passed a row without a value.
-    pub fn passed_nulls(&self, filter: &RowFilter<'_>) -> Vec<String> {
-        let warning = |(_, test): (usize, &Predicate<'_>)| {
-            let path = &test.written.path;
-            format!(
-                "rows without a value in {path} pass `!=` and `not in`, unlike in SQL: check the field's name, or add \
-                 the filters `{path} present` and `{path} != null`"
-            )
-        };
-        let tests = filter.tests().iter().enumerate();
-        tests.filter(|(place, test)| self.passed_nulls >> place & 1 == 1 && !test.has_warning).map(warning).collect()
+    /// A warning for each test whose SQL twin would have treated a row of this page differently.
+    pub fn surprises(&self, filter: &RowFilter<'_>) -> Vec<String> {
+        self.surprises.warnings(filter.tests())
     }
 
-    /// Notes the tests, one bit each, that have passed a row without a value. Their warning ends other doubts.
-    pub(super) fn note_passed_nulls(&mut self, tests: u16) {
-        if tests & !self.passed_nulls != 0 {
-            self.passed_nulls |= tests;
-            (0..FILTER_TESTS_MAX).filter(|place| tests >> place & 1 == 1).for_each(|place| self.settle(place));
-        }
+    /// Notes how the tests have treated a document. The warning of a surprise ends other doubts about its test.
+    pub(super) fn note_row(&mut self, tests: &[Predicate<'_>], outcome: RowOutcome) {
+        places(self.surprises.note(tests, outcome)).for_each(|place| self.settle(place));
     }
 
     pub(super) fn note(&mut self, place: usize, found: JsonTypes, has_skipped_list: bool) {

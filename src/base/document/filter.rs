@@ -8,13 +8,14 @@ use bytes::Bytes;
 use super::evidence::Evidence;
 use super::json_types::JsonTypes;
 use super::predicate::{Predicate, SortText};
+use super::surprises::{RowOutcome, places};
 use super::{DEPTH_MAX, FILTER_TESTS_MAX, path, scan};
 use crate::types::{Error, FieldTest, Result};
 
 /// In the byte of a test in [`Findings`]: a value has matched.
 const MATCHED: u8 = 1 << 6;
-/// In the byte of a test in [`Findings`]: the path has met a list, which the filter may not enter.
-const SKIPPED_LIST: u8 = 1 << 7;
+/// In the byte of a test in [`Findings`]: the path has met a list, and means all its elements.
+const MET_LIST: u8 = 1 << 7;
 
 /// A parsed filter.
 pub struct RowFilter<'a> {
@@ -36,12 +37,7 @@ struct ActivePaths {
 
 impl ActivePaths {
     fn places(self) -> impl Iterator<Item = usize> {
-        let mut rest = self.tests;
-        std::iter::from_fn(move || {
-            let place = (rest != 0).then(|| rest.trailing_zeros() as usize)?;
-            rest &= rest - 1;
-            Some(place)
-        })
+        places(self.tests)
     }
 }
 
@@ -86,19 +82,21 @@ impl<'a> RowFilter<'a> {
     /// Whether a value is a JSON object that passes all tests. Adds the types at the paths to `evidence`.
     pub fn passes(&self, value: &[u8], evidence: &mut Evidence) -> bool {
         let findings = self.in_document(value);
-        let mut passes = findings.is_some();
-        let mut unlike_sql = 0;
+        let mut outcome = RowOutcome::default();
         for (place, (test, bits)) in self.tests.iter().zip(findings.unwrap_or_default().to_le_bytes()).enumerate() {
             let found = JsonTypes::from_bits(bits);
-            evidence.note(place, found, bits & SKIPPED_LIST != 0);
-            passes &= test.passes(found, bits & MATCHED != 0);
-            unlike_sql |= u16::from(test.passes_unlike_sql(found)) << place;
+            let has_met_list = bits & MET_LIST != 0;
+            evidence.note(place, found, has_met_list && !self.enters_lists);
+            outcome.failed |= u16::from(!test.passes(found, bits & MATCHED != 0)) << place;
+            outcome.missing |= u16::from(found.is_empty()) << place;
+            outcome.null |= u16::from(found == JsonTypes::NULL) << place;
+            outcome.in_lists |= u16::from(has_met_list && self.enters_lists) << place;
         }
 
-        if passes {
-            evidence.note_passed_nulls(unlike_sql);
+        if findings.is_some() {
+            evidence.note_row(&self.tests, outcome);
         }
-        passes
+        findings.is_some() && outcome.failed == 0
     }
 
     /// `None` if the bytes are no JSON object, or are nested too deeply.
@@ -132,8 +130,8 @@ impl<'a> RowFilter<'a> {
                 let has_matched = is_scalar && test.matches(&json[at..end]);
                 findings |= finding(place, found.bits() | if has_matched { MATCHED } else { 0 });
             }
-            if found == JsonTypes::LIST && !self.enters_lists && self.means_all_elements(paths, place) {
-                findings |= finding(place, SKIPPED_LIST);
+            if found == JsonTypes::LIST && self.means_all_elements(paths, place) {
+                findings |= finding(place, MET_LIST);
             }
         }
         Some((findings, end))

@@ -26,6 +26,7 @@ mod path;
 mod path_tree;
 mod predicate;
 mod scan;
+mod surprises;
 #[cfg(test)]
 mod tests;
 mod tree;

@@ -101,6 +101,7 @@ impl<'a> Predicate<'a> {
 
     /// Whether a row passes, given the types that it has at the path, and whether one of these values has matched.
     pub(super) fn passes(&self, found: JsonTypes, has_matched: bool) -> bool {
+        let has_matched = has_matched || (found.is_empty() && self.written.has_list() && self.takes_null());
         let present = if self.null_is_absent { found - JsonTypes::NULL } else { found };
         match self.written.comparison {
             Comparison::Present => !present.is_empty(),
@@ -110,12 +111,9 @@ impl<'a> Predicate<'a> {
         }
     }
 
-    /// Whether SQL would leave out a row that has passed with these types at the path. `flag != true` is exempt, because
-    /// its twin is `IS NOT TRUE`.
-    pub(super) fn passes_unlike_sql(&self, found: JsonTypes) -> bool {
-        self.written.comparison == Comparison::NotEqual
-            && self.operand_types != JsonTypes::BOOLEAN
-            && JsonTypes::NULL.contains(found)
+    /// Whether null is an operand. In the list of `in`, it stands for a missing field too.
+    pub(super) fn takes_null(&self) -> bool {
+        self.operand_types.contains(JsonTypes::NULL)
     }
 }
 

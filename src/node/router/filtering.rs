@@ -94,7 +94,7 @@ impl<'a> PageFilter<'a> {
     pub(super) fn add_warnings(&self, page: &mut Page, is_own: bool) {
         let mut warnings = self.warnings.clone();
         warnings.extend(self.evidence.skipped_lists(&self.filter));
-        warnings.extend(self.evidence.passed_nulls(&self.filter));
+        warnings.extend(self.evidence.surprises(&self.filter));
         warnings.append(&mut page.warnings);
         if is_own {
             let doubts = self.evidence.doubts(&self.filter);
@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn a_test_that_passes_a_row_without_a_value_warns_unless_another_test_excludes_the_row() {
+    fn a_test_that_treats_a_row_unlike_sql_warns_unless_another_test_excludes_the_row() {
         let rows = [r#"{"a": "x"}"#, r#"{"a": null}"#, "{}"];
         let warned = |tests: &[&str]| -> Vec<usize> {
             pages(tests, &rows, Level::NEWEST).iter().map(|page| page.warnings.len()).collect()
@@ -166,7 +166,20 @@ mod tests {
         assert_eq!(warned(&["a != y"]), [0, 1, 1]);
         assert_eq!(warned(&["a not in y,z"]), [0, 1, 1]);
         assert_eq!(warned(&["a != null"]), [0, 0, 1]);
-        assert_eq!(warned(&["a != y", "a present", "a != null"]), [0, 0, 0]);
+        assert_eq!(warned(&["a != y", "a not in null"]), [0, 0, 0]);
+        assert_eq!(warned(&["a = null"]), [0, 0, 1]);
+        assert_eq!(warned(&["a = null", "a present"]), [0, 0, 0]);
+        assert_eq!(warned(&["a in null"]), [0, 0, 0]);
+
+        let list = [r#"{"items": [{"n": 1}, {"n": 9}]}"#];
+        for (tests, warnings) in [
+            (["items.n > 4", "items.n < 6"], 1),
+            (["items.n = 1", "items.n = 9"], 0),
+            (["items.n = 1", "items.n != 2"], 0),
+        ] {
+            let found = pages(&tests, &list, Level::NEWEST);
+            assert_eq!((found[0].count, found[0].warnings.len()), (1, warnings), "{tests:?}");
+        }
 
         let flags = pages(&["deleted != true"], &[r#"{"deleted": true}"#, "{}"], Level::NEWEST);
         assert_eq!(warning_counts(&flags), [(0, 0), (0, 0)]);

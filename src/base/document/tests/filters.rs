@@ -67,7 +67,10 @@ fn flattened(value: &Value) -> Vec<&Value> {
 }
 
 fn passes_in_model(test: &FieldTest, document: &Value) -> bool {
-    let found = values_at(document, &test.path.split('.').collect::<Vec<_>>());
+    let mut found = values_at(document, &test.path.split('.').collect::<Vec<_>>());
+    if found.is_empty() && test.has_list() {
+        found.push(&Value::Null);
+    }
     let operand: Value = serde_json::from_slice(&test.operand).unwrap_or_default();
     let order = |one: &Value, other: &Value| match (one, other) {
         (Value::String(one), Value::String(other)) => Some(one.cmp(other)),
