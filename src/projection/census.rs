@@ -10,6 +10,7 @@ use super::contribution::Findings;
 use super::definition::{Definition, Kind, PATH_BYTES_MAX};
 use super::document::{without_mark, without_piece};
 use super::elements::{DocumentFields, counter_document, counter_of, path_inside};
+use super::empty_sums::EmptySums;
 use super::filter::{ExpressionPlace, Filter};
 use super::number_forms::NumberForms;
 use super::projector::Projector;
@@ -47,6 +48,9 @@ pub struct Census {
     /// The names of those fields that hold a list.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub lists: BTreeSet<String>,
+    /// The paths of the fields in the first elements of these lists.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub element_names: BTreeSet<String>,
     /// Warnings about values that count as null, and about the way in which documents write numbers. They contain no
     /// values.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
@@ -70,6 +74,8 @@ pub struct Surveyor {
     /// The fields that each calculation in an aggregate reads.
     operands: BTreeMap<String, BTreeSet<String>>,
     number_forms: NumberForms,
+    /// `None` in editions that cannot compute what the warning advises.
+    empty_sums: Option<EmptySums>,
     census: Census,
 }
 
@@ -78,6 +84,7 @@ impl Surveyor {
     pub fn compile(definition: &Definition, source: usize, projector: Projector, edition: Edition) -> Result<Surveyor> {
         let newest =
             (edition != Edition::NEWEST).then(|| Projector::compile(definition, Edition::NEWEST).ok()).flatten();
+        let empty_sums = edition.has_sql_nulls().then(|| EmptySums::new(definition));
         let definition = &*definition.without_formulas(edition)?;
         let operands = definition.operands_of(source, edition)?;
         let census = Census { lacking: definition.fields_of(source, &operands)?, ..Census::default() };
@@ -100,6 +107,7 @@ impl Surveyor {
             through_lists,
             operands,
             number_forms: declared.map(|source| NumberForms::new(definition, source)).unwrap_or_default(),
+            empty_sums,
             census,
         })
     }
@@ -112,6 +120,9 @@ impl Surveyor {
         let warnings = (census.documents <= COMPARED_WITH_SQL).then(BTreeSet::new);
         let mut findings = Findings { warnings, ..Findings::default() };
         let parts = self.projector.examine(self.source, key, value, &mut findings);
+        if let Some(sums) = self.empty_sums.as_mut().filter(|_| parts.is_ok()) {
+            findings.summed.drain(..).for_each(|(tag, argument, has_value)| sums.note(tag, argument, has_value));
+        }
         census.remarks.extend(findings.into_remarks(&self.table));
 
         if self.table == "orders" && is_row_of_order_service(key) && !parts.as_ref().is_ok_and(Vec::is_empty) {
@@ -173,7 +184,8 @@ impl Surveyor {
     }
 
     /// Ends the survey, and returns the findings about all added documents.
-    pub fn census(self) -> Census {
+    pub fn census(mut self) -> Census {
+        self.census.remarks.extend(self.empty_sums.iter().flat_map(|sums| sums.warnings(&self.census.lacking)));
         self.census
     }
 }
@@ -203,6 +215,8 @@ fn remember(
         let path = format!("{before}{name}");
         if value.is_array() {
             census.lists.insert(path.clone());
+            let names = value.get(0).and_then(Value::as_object).into_iter().flat_map(serde_json::Map::keys);
+            census.add_element_names(names.map(|name| format!("{path}.{name}")));
         }
         let value = if list == Some(path.as_str()) { value.get(0).unwrap_or(value) } else { value };
         if let Value::Object(inside) = value
@@ -249,6 +263,12 @@ impl Census {
         let names = other.names.into_iter().filter(|name| name.len() <= PATH_BYTES_MAX);
         self.names.extend(names.take(NAMES_MAX.saturating_sub(self.names.len())));
         self.lists.extend(other.lists.into_iter().filter(|list| self.names.contains(list)));
+        self.add_element_names(other.element_names.into_iter());
+    }
+
+    fn add_element_names(&mut self, paths: impl Iterator<Item = String>) {
+        let paths = paths.filter(|path| path.len() <= PATH_BYTES_MAX);
+        self.element_names.extend(paths.take(NAMES_MAX.saturating_sub(self.element_names.len())));
     }
 
     /// Whether the `where` of this source has excluded every document.
@@ -258,17 +278,21 @@ impl Census {
 
     /// Suggests a field for a name that no document has: the existing field that is spelt most like it.
     pub fn nearest(&self, path: &str) -> Option<&str> {
-        let plain = |text: &str| -> Vec<char> {
-            text.chars().filter(|sign| !matches!(sign, '_' | '-' | ' ')).flat_map(char::to_lowercase).collect()
-        };
-        let wanted = plain(path);
-        // Up to one letter in three may differ, so that `id` is not suggested for `at`.
-        let far = wanted.len() / 3;
-
-        let names = self.names.iter().filter(|name| name.len() <= PATH_BYTES_MAX);
-        let distances = names.map(|name| (distance(&wanted, &plain(name)), name));
-        distances.filter(|(distance, _)| *distance <= far).min().map(|(_, name)| name.as_str())
+        nearest_among(&self.names, path)
     }
+}
+
+fn nearest_among<'a>(names: &'a BTreeSet<String>, path: &str) -> Option<&'a str> {
+    let plain = |text: &str| -> Vec<char> {
+        text.chars().filter(|sign| !matches!(sign, '_' | '-' | ' ')).flat_map(char::to_lowercase).collect()
+    };
+    let wanted = plain(path);
+    // Up to one letter in three may differ, so that `id` is not suggested for `at`.
+    let far = wanted.len() / 3;
+
+    let names = names.iter().filter(|name| name.len() <= PATH_BYTES_MAX);
+    let distances = names.map(|name| (distance(&wanted, &plain(name)), name));
+    distances.filter(|(distance, _)| *distance <= far).min().map(|(_, name)| name.as_str())
 }
 
 /// Edit distance: how many letters must be added, removed, replaced or swapped with the next one.
@@ -305,7 +329,10 @@ impl Definition {
                 let is_elsewhere = found.iter().any(|other| other.documents > 0 && !other.lacking.contains(field));
                 if census.documents > 0 && (own.contains(field) || !is_elsewhere) {
                     let meant = match census.lists.iter().find(|list| path_inside(list, field).is_some()) {
-                        Some(list) if !has_for_each => Some(format!("for_each = \"{list}\"")),
+                        Some(list) if !has_for_each => {
+                            let misspelt = nearest_among(&census.element_names, field).filter(|name| name != field);
+                            Some(misspelt.map_or_else(|| format!("for_each = \"{list}\""), str::to_owned))
+                        }
                         _ => census.nearest(field).map(str::to_owned),
                     };
                     lacking.push((source, field.clone(), meant));

@@ -54,12 +54,14 @@ pub(crate) struct Findings {
     pub flaw: Option<String>,
     /// The warnings about its expressions. `None` if the caller needs none.
     pub warnings: Option<BTreeSet<String>>,
+    /// If the caller needs warnings: the tag and the argument of each `sum`, and whether the document has a value for it.
+    pub summed: Vec<(Bytes, String, bool)>,
 }
 
 impl Findings {
     /// The flaw and the warnings, as sentences about the documents of this table.
     pub fn into_remarks(self, table: &str) -> impl Iterator<Item = String> {
-        let flaw = self.flaw.map(|why| format!("a value of some documents in {table} counts as null: {why}"));
+        let flaw = self.flaw.map(|why| format!("the view uses some documents of {table} only in part: {why}"));
         flaw.into_iter()
             .chain(self.warnings.into_iter().flatten().map(move |warning| format!("for {table}, {warning}")))
     }
@@ -237,7 +239,7 @@ impl Contributor {
             check_key(&part.tag, &key::totals())?;
             match self.kind {
                 Kind::Rekeyed => self.add_visible_rows(&mut part, &input, &elements)?,
-                Kind::Aggregate => self.add_aggregates(&mut part, &input, &elements, &mut findings.distinct)?,
+                Kind::Aggregate => self.add_aggregates(&mut part, &input, &elements, findings)?,
                 Kind::Merged => {
                     let mut rest = [&key::members_of_part(self.number)[..], key].concat();
                     rest.extend(piece.into_iter().flat_map(|piece| [0].into_iter().chain(piece.bytes())));
@@ -350,12 +352,12 @@ impl Contributor {
         part: &mut Contribution,
         input: &SourceRow<'a>,
         elements: &[Element<'a>],
-        distinct: &mut BTreeSet<String>,
+        findings: &mut Findings,
     ) -> Result<()> {
         for (place, measure) in self.measures.iter().enumerate() {
             let function = match measure {
                 Measure::CountDistinct(path) => {
-                    part.add_distinct_values(input, path, elements, distinct)?;
+                    part.add_distinct_values(input, path, elements, &mut findings.distinct)?;
                     continue;
                 }
                 Measure::CountValues(path) => {
@@ -376,6 +378,9 @@ impl Contributor {
             let values = self.values(input, path, elements);
             if matches!(function, Function::Sum(_) | Function::Avg(_)) {
                 let (sum, count) = self.sum(input, path, values)?;
+                if findings.warnings.is_some() {
+                    findings.summed.push((part.tag.clone(), path.to_owned(), count > 0));
+                }
                 part.sums.push(sum);
                 part.sums.extend(matches!(function, Function::Avg(_)).then(|| counted(count)));
                 continue;

@@ -16,6 +16,8 @@ pub struct JoinUses<'a> {
     deciding: BTreeSet<String>,
     /// The paths that expressions test for null.
     tested: BTreeSet<String>,
+    /// The other paths that expressions read.
+    read: Vec<String>,
 }
 
 impl<'a> JoinUses<'a> {
@@ -28,7 +30,7 @@ impl<'a> JoinUses<'a> {
         let tested = read.iter().filter_map(|path| path.strip_suffix("..")).map(str::to_owned).collect();
         deciding.extend(read.iter().map(|path| path.trim_end_matches('.').to_owned()));
         add_join_paths(&source.joins, "", &mut deciding);
-        JoinUses { source, is_aggregate: definition.kind == Kind::Aggregate, deciding, tested }
+        JoinUses { source, is_aggregate: definition.kind == Kind::Aggregate, deciding, tested, read }
     }
 
     fn decides(&self, join: &str) -> bool {
@@ -41,7 +43,8 @@ impl<'a> JoinUses<'a> {
         !self.is_aggregate && include.is_none_or(|paths| paths.iter().any(|path| overlap(path, join)))
     }
 
-    /// Warns of each join of the source that has no effect on the rows, and of a list that is tested for null.
+    /// Warns of each join of the source that has no effect on the rows, of a list that is tested for null, and of a
+    /// search among elements that the join has removed.
     pub fn warnings(&self) -> impl Iterator<Item = String> {
         let unused = self.source.joins.iter().filter(|(name, _)| !self.decides(name) && !self.shows(name));
         let remedy = if self.is_aggregate { "test it with has in where" } else { "add it to include" };
@@ -50,9 +53,19 @@ impl<'a> JoinUses<'a> {
 
         let is_tested = |name: &String| self.tested.contains(name) && self.source.for_each.as_ref() != Some(name);
         let tested = self.source.joins.iter().filter(move |(name, join)| join.many && is_tested(name));
-        unused.chain(tested.map(|(name, _)| {
+        let tested = tested.map(|(name, _)| {
             format!("join.{name} gives a list, which is never null: to test for a match, write size(doc.{name}) > 0")
-        }))
+        });
+
+        let sides = self.source.joins.iter().flat_map(|(name, join)| join.on.iter().map(move |(path, _)| (name, path)));
+        let searched = sides.filter(|(name, path)| path.contains('.') && self.read.contains(&format!("{name}.{path}")));
+        let searched = searched.map(|(name, path)| {
+            format!(
+                "join.{name} keeps only the matching elements of a list, so an expression finds no other {path}: to \
+                 test all elements, make the joined table the source"
+            )
+        });
+        unused.chain(tested).chain(searched)
     }
 
     /// Begins the advice for the join at this path, if rows only show its one match.

@@ -39,6 +39,7 @@ mod definition;
 mod document;
 mod effect;
 mod elements;
+mod empty_sums;
 mod exact_number;
 mod excerpt;
 mod expression;

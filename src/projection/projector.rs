@@ -53,6 +53,8 @@ pub struct Derived {
     pub parts: Vec<Contribution>,
     /// If the document is bad: the reason, which names fields but contains no values.
     pub bad: Option<String>,
+    /// If the view counts it as used only in part: the reason.
+    pub flaw: Option<String>,
 }
 
 /// The result of projecting a change of a source row.
@@ -109,7 +111,7 @@ impl Projector {
     }
 
     /// Makes the projector count its omissions, as the step of this number in a view of this edition.
-    pub(crate) fn as_step(self, step: usize, edition: Edition) -> Projector {
+    pub(crate) fn for_step(self, step: usize, edition: Edition) -> Projector {
         // The step of the groups counts the documents whose values are collected.
         let counts = edition.counts_omissions() && !matches!(self.sources, ProjectorSources::DistinctValues(_));
         Projector { omissions_tag: counts.then(|| omissions::tag_of_step(step)), ..self }
@@ -179,7 +181,7 @@ impl Projector {
     pub fn effects(&self, source: usize, key: &[u8], before: Option<&[u8]>, after: Option<&[u8]>) -> Projected {
         let old_parts = before.map(|value| self.derive(source, key, value).parts).unwrap_or_default();
         let new = after.map(|value| self.derive(source, key, value));
-        let (new_parts, bad) = new.map(|Derived { parts, bad }| (parts, bad)).unwrap_or_default();
+        let (new_parts, bad) = new.map(|Derived { parts, bad, .. }| (parts, bad)).unwrap_or_default();
         let mut projected = Projected { effects: Vec::new(), bad };
 
         // Delete the rows that only the old document has, and write those that are new or differ.
@@ -303,7 +305,8 @@ impl Projector {
             let place = parts.partition_point(|part| part.tag < *tag);
             parts.insert(place, Contribution { tag: tag.clone(), rows: Vec::new(), count: 1, sums });
         }
-        Derived { parts, bad }
+        let flaw = findings.flaw.filter(|_| bad.is_none() && self.omissions_tag.is_some());
+        Derived { parts, bad, flaw }
     }
 
     /// The contributions of a document, one for each of its tags. Empty if it does not belong to the view. An error

@@ -228,11 +228,14 @@ async fn the_omissions_of_views_are_described_and_reported_until_they_are_correc
     for (name, definition) in [("revenue", REVENUE), ("grouped", &grouped)] {
         client.admin().create_view(NewView::of(definition)).await.expect("created");
         omits(&cluster, name, 2, 1).await;
+        let verified = cluster.trivet(&["view", "verify", name]).ok();
+        let partial = verified.split_once("only in part:").expect(&verified).1;
+        assert!(partial.contains("\nd ") && partial.contains("amount is not a number"), "{verified}");
     }
 
     crate::monitoring::reported(&cluster, ProblemCode::ViewOmits).await;
     cluster.healthy().await;
-    let sentence = "the view revenue leaves out 2 bad documents, and counts an unusable value as null in 1 document";
+    let sentence = "the view revenue leaves out 2 bad documents, and uses 1 document only in part";
     for command in [&["view", "describe", "revenue"][..], &["view", "list"], &["cluster", "status"]] {
         eventually("the command warns and succeeds", || async {
             let finished = cluster.trivet(command);

@@ -232,7 +232,7 @@ class Drawer:
             _field("o.x", "DOUBLE"),
             mixed("(doc.mixed * 1)", IS_NUMBER, f"({kind} != 'DOUBLE')"),
             mixed("decimal(doc.mixed)", "NOT IN ('BOOLEAN', 'ARRAY')", "false"),
-            _fixed("sum(doc.l)", f"coalesce(list_sum({LIST}), 0)", is_whole=True),
+            _fixed("sum(doc.l)", f"list_sum({LIST})", is_whole=True),
             _fixed("max(doc.l)", f"list_max({LIST})", is_whole=True),
         ]
 

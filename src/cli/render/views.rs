@@ -220,6 +220,7 @@ pub fn verification(name: &str, findings: &[ShardComparison], left: Option<&[Sha
     }
 
     output.push_str(&bad_documents(findings));
+    output.push_str(&partly_used_documents(findings));
     output
 }
 
@@ -232,19 +233,33 @@ fn bad_documents(findings: &[ShardComparison]) -> String {
 
     let documents = text::count(bad, "document");
     let are = if bad == 1 { "is" } else { "are" };
-    let mut table = Table::new(&["document", "source", "reason"]);
     let samples: Vec<_> =
         findings.iter().flat_map(|finding| &finding.check.unfit_samples).take(SAMPLES_SHOWN).collect();
-    for document in &samples {
-        table.row(vec![text::show(&document.key), document.table.clone(), document.why.clone()]);
-    }
+    let table = document_table(&samples);
 
-    let mut output = format!("\n{documents} in its sources {are} bad and left out of the view:\n\n{}", table.render());
+    let mut output = format!("\n{documents} in its sources {are} bad and left out of the view:\n\n{table}");
     let more = bad.saturating_sub(samples.len() as u64);
     if more > 0 {
         output.push_str(&format!("and {more} more\n"));
     }
     output
+}
+
+fn partly_used_documents(findings: &[ShardComparison]) -> String {
+    let samples: Vec<_> =
+        findings.iter().flat_map(|finding| &finding.check.partial_samples).take(SAMPLES_SHOWN).collect();
+    if samples.is_empty() {
+        return String::new();
+    }
+    format!("\nthe first documents that the view uses only in part:\n\n{}", document_table(&samples))
+}
+
+fn document_table(documents: &[&BadDocumentDetails]) -> String {
+    let mut table = Table::new(&["document", "source", "reason"]);
+    for document in documents {
+        table.row(vec![text::show(&document.key), document.table.clone(), document.why.clone()]);
+    }
+    table.render()
 }
 
 /// The result of a verification as JSON.
@@ -277,6 +292,7 @@ fn finding_json(ShardComparison { shard, check }: &ShardComparison) -> Value {
         "shard": shard.0, "rows": check.rows, "missing": check.missing, "invented": check.invented,
         "other": check.other, "repaired": check.repaired, "samples": samples.collect::<Vec<_>>(),
         "unfit": check.unfit, "unfit_samples": check.unfit_samples.iter().map(bad_document_json).collect::<Vec<_>>(),
+        "partial_samples": check.partial_samples.iter().map(bad_document_json).collect::<Vec<_>>(),
     })
 }
 
@@ -384,8 +400,8 @@ mod tests {
         assert_eq!(documents::lines(&described(Some(ViewOmissions::default()))), "");
 
         let omitting = described(Some(ViewOmissions::new(1, 2)));
-        let warning = "the view orders_by_user leaves out 1 bad document, and counts an unusable value as null in 2 \
-                       documents: `trivet view verify orders_by_user` names the bad documents";
+        let warning = "the view orders_by_user leaves out 1 bad document, and uses 2 documents only in part: \
+                       `trivet view verify orders_by_user` names them";
         assert_eq!(documents::lines(&omitting), format!("  WARNING: {warning}\n"));
         assert!(views(std::slice::from_ref(&omitting)).contains(warning));
         assert_eq!(view_json(&omitting)["warnings"], json!([warning]));
@@ -458,6 +474,7 @@ mod tests {
                 samples,
                 unfit: 0,
                 unfit_samples: vec![],
+                partial_samples: vec![],
                 shards: vec![],
             };
             ShardComparison { shard: ShardId(shard), check }

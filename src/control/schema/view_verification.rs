@@ -144,10 +144,11 @@ fn verification(node: &Node, all: ViewCheck) -> ViewVerification {
         (Bytes::from(key), difference)
     });
 
-    let bad_samples = all.unfit_samples.into_iter().filter_map(|bad| bad_document_details(node, bad));
+    let details = |document| bad_document_details(node, document);
     ViewVerification {
         unfit: all.unfit,
-        unfit_samples: bad_samples.collect(),
+        unfit_samples: all.unfit_samples.into_iter().filter_map(details).collect(),
+        partial_samples: all.partial_samples.into_iter().filter_map(details).collect(),
         rows: all.rows,
         missing: all.missing,
         invented: all.invented,

@@ -38,6 +38,8 @@ pub(super) struct ShardTotals {
     pub bad: u64,
     /// The first bad documents.
     pub bad_samples: Vec<BadDocument>,
+    /// The first documents that the view uses only in part.
+    pub partial_samples: Vec<BadDocument>,
 }
 
 impl ShardTotals {
@@ -45,6 +47,12 @@ impl ShardTotals {
         self.bad += 1;
         if self.bad_samples.len() < SAMPLES_MAX {
             self.bad_samples.push(bad);
+        }
+    }
+
+    fn add_partial(&mut self, document: BadDocument) {
+        if self.partial_samples.len() < SAMPLES_MAX {
+            self.partial_samples.push(document);
         }
     }
 }
@@ -166,12 +174,17 @@ impl Comparison {
             }
 
             // The tags of one document can lie in ranges that are at different positions.
-            let Derived { parts, bad, .. } = projector.derive(reading.source, &key, value);
+            let Derived { parts, bad, flaw, .. } = projector.derive(reading.source, &key, value);
             for (part, shard) in parts.iter().filter_map(|part| Some((part, owner(&part.tag)?))) {
                 expected.add(shard, part);
             }
-            if let Some((why, (totals, shard))) = bad.zip(expected.totals().zip(counted_by)) {
-                totals[shard].add_bad(BadDocument { source, key: key.to_vec(), why });
+            if let Some((totals, shard)) = expected.totals().zip(counted_by) {
+                let document = |why| BadDocument { source, key: key.to_vec(), why };
+                match (bad, flaw) {
+                    (Some(why), _) => totals[shard].add_bad(document(why)),
+                    (None, Some(why)) => totals[shard].add_partial(document(why)),
+                    (None, None) => {}
+                }
             }
             Ok(true)
         };

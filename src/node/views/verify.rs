@@ -116,6 +116,9 @@ pub struct ViewCheck {
     /// The first bad documents.
     #[serde(default)]
     pub unfit_samples: Vec<BadDocument>,
+    /// The first documents that the view uses only in part.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub partial_samples: Vec<BadDocument>,
     /// The version at which the shard was compared.
     pub at: Timestamp,
 }
@@ -138,6 +141,8 @@ impl ViewCheck {
         self.unfit += other.unfit;
         self.unfit_samples.extend(other.unfit_samples);
         self.unfit_samples.truncate(SAMPLES_MAX);
+        self.partial_samples.extend(other.partial_samples);
+        self.partial_samples.truncate(SAMPLES_MAX);
         self.at = self.at.max(other.at);
     }
 }
@@ -164,6 +169,7 @@ impl ShardChecks {
         for (_, check) in &mut self.shards {
             check.samples.truncate(samples_max);
             check.unfit_samples.truncate(samples_max);
+            check.partial_samples.truncate(samples_max);
         }
     }
 }
@@ -330,17 +336,19 @@ impl Comparison {
                 sum: ViewSum::new(compiled.projector.kind(), buckets),
                 bad: 0,
                 bad_samples: Vec::new(),
+                partial_samples: Vec::new(),
             });
         }
         let totals = self.expected((entry, compiled), readings, totals, share).await?;
 
         let compared = moments.into_iter().zip(stored).zip(totals).map(|((moment, stored), totals)| {
-            let ShardTotals { sum, bad, bad_samples } = totals;
+            let ShardTotals { sum, bad, bad_samples, partial_samples } = totals;
             let check = ViewCheck {
                 rows: stored.count,
                 at: moment.at,
                 unfit: bad,
                 unfit_samples: bad_samples,
+                partial_samples,
                 ..ViewCheck::default()
             };
             ComparedShard { moment, suspects: stored.suspects(&sum), check }

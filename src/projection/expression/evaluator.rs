@@ -472,6 +472,7 @@ impl<'a> Evaluator<'a> {
             _ if matches!(totals, Value::List(_)) => Ok(self.value(&operands[1])),
             Operation::Walk(Walk::Exists) => Ok(Value::Bool(sum.integer() != Some(0))),
             Operation::Walk(Walk::All) => Ok(Value::Bool(sum.integer() == Some(0))),
+            Operation::Call(Function::Reduce(_)) if sum_at(place + 1).integer() == Some(0) => Ok(Value::default()),
             Operation::Call(Function::Reduce(Reduction::Avg)) => {
                 calculate(Arithmetic::Divide, &sum, &sum_at(place + 1), Dialect::Field, &self.context.steps)
             }

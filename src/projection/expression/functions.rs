@@ -214,6 +214,7 @@ pub fn reduce<'a>(reduction: Reduction, list: &Value<'a>, steps: &StepCount) -> 
 
     match reduction {
         Reduction::Count => Ok(Value::Int(count)),
+        Reduction::Sum if count == 0 => Ok(Value::default()),
         Reduction::Sum => values.try_fold(Value::Int(0), add),
         Reduction::Avg => {
             let divisor = Value::Decimal(ExactNumber::from(count));

@@ -173,7 +173,7 @@ fn a_result_that_differs_from_sql_gets_a_warning() {
         (json!({"where": "doc.id == 42"}), "different types"),
         (json!({"where": "'2026-03-02 00:00:00' <= '2026-03-02'"}), "its own midnight"),
         (json!({"where": "'2026-03-02 00:00:00' >= '2026-03-02' && avg([doc.n]) / 2 > 1"}), ""),
-        (json!({"fields": {"x": "doc.id * 2"}, "include": ["x"]}), "counts as null"),
+        (json!({"fields": {"x": "doc.id * 2"}, "include": ["x"]}), "only in part"),
         (json!({"where": "decimal(doc.n) / 100 > 0.5 && doc.n / 2.0 > 1 && int(doc.n / 2) > 1"}), ""),
         (json!({"where": "doc.status == 'paid' || doc.n > 5"}), ""),
         (json!({"where": "has(doc.status) && doc.status != 'cancelled'"}), ""),

@@ -46,10 +46,10 @@ fn summands_of(node: &Node, join: &str) -> Vec<Node> {
     let counted = |if_true, otherwise| Node::new(Operation::Choose, [node.clone(), number(if_true), number(otherwise)]);
     let reduced = |reduction| Node::call(Function::Reduce(reduction), [list.clone()]);
     match node.operation {
-        Operation::Call(Function::Size | Function::Reduce(Reduction::Sum)) | Operation::Walk(Walk::Count) => {
-            vec![node.clone()]
+        Operation::Call(Function::Size) | Operation::Walk(Walk::Count) => vec![node.clone()],
+        Operation::Call(Function::Reduce(Reduction::Sum | Reduction::Avg)) => {
+            vec![reduced(Reduction::Sum), reduced(Reduction::Count)]
         }
-        Operation::Call(Function::Reduce(Reduction::Avg)) => vec![reduced(Reduction::Sum), reduced(Reduction::Count)],
         Operation::Walk(Walk::Exists) => vec![counted(1, 0)],
         Operation::Walk(Walk::All) => vec![counted(0, 1)],
         _ => Vec::new(),

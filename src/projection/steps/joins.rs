@@ -56,7 +56,7 @@ impl JoinPlanner<'_> {
     /// Adds a step, and returns it as an input of later ones.
     pub fn add(&mut self, kind: StepKind, inputs: Vec<StepInput>, projector: Projector) -> StepInput {
         let number = self.steps.len();
-        self.steps.push(ViewStep { kind, inputs, projector: projector.as_step(number, self.edition) });
+        self.steps.push(ViewStep { kind, inputs, projector: projector.for_step(number, self.edition) });
         StepInput::Step(number)
     }
 

@@ -123,7 +123,7 @@ impl Projector {
         if !definition.whole_transactions && !definition.has_formulas() {
             definition.check_edition(edition)?;
             let zones = Arc::new(definition.zone_offsets(edition)?);
-            return Ok(Projector::of_sources(definition, edition, &zones, String::new())?.as_step(0, edition));
+            return Ok(Projector::of_sources(definition, edition, &zones, String::new())?.for_step(0, edition));
         }
         let mut plan = ViewPlan::compile(definition, edition)?;
         Ok(plan.steps.swap_remove(plan.main).projector)

@@ -9,7 +9,7 @@ use trivet_base::types::{Edition, Partitioning, TableId};
 
 use super::Stored;
 use super::lists::definition;
-use crate::{Omissions, Projector, StoredSum, ViewSum, Window, coalesce};
+use crate::{Omissions, Projector, StoredSum, Surveyor, ViewSum, Window, coalesce};
 
 const SOURCE: &str = "partition_by = 'user'\nwhere = 'doc.weight > 0'\nfields.total = 'doc.price * 2'";
 const KINDS: [(&str, &str); 3] =
@@ -102,4 +102,44 @@ fn a_sample_warns_of_ids_of_two_types_and_of_the_order_service_s_other_rows() {
     assert_eq!(remarks("group_by = 'id'", "k", ["42", r#""none""#]), "");
     assert!(remarks("", "{o-1}/taken", ["1", "2"]).contains("rows that are no orders"));
     assert_eq!(remarks("where = \"!key.startsWith('{')\"", "{o-1}/taken", ["1", "2"]), "");
+}
+
+/// The remarks on these documents, and the suggestions for the fields that they lack.
+fn surveyed(kind: &str, source: &str, documents: &[&str]) -> (Vec<String>, Vec<Option<String>>) {
+    let definition = definition(kind, source);
+    let projector = Projector::compile(&definition, Edition::NEWEST).unwrap();
+    let mut surveyor = Surveyor::compile(&definition, 0, projector, Edition::NEWEST).unwrap();
+    documents.iter().for_each(|document| surveyor.add(b"k", document.as_bytes()));
+
+    let census = surveyor.census();
+    let meant = definition.lacking(&[&census]).unwrap().into_iter().map(|(_, _, meant)| meant);
+    (definition.remarks(&[&census], Edition::NEWEST), meant.collect())
+}
+
+#[test]
+fn a_sum_that_is_zero_for_lack_of_values_gets_a_warning() {
+    let documents = [r#"{"user":1,"n":null}"#, r#"{"user":1,"n":2}"#, r#"{"user":2}"#];
+    let warnings = |aggregate: &str, documents: &[&str]| {
+        surveyed("aggregate", &format!("partition_by = 'user'\n[aggregates]\nx = '{aggregate}'"), documents).0
+    };
+    assert!(warnings("sum(n)", &documents)[0].contains("write sum(coalesce(n, 0))"));
+    assert_eq!(warnings("sum(n)", &documents[..2]), [""; 0]);
+    for aggregate in ["avg(n)", "sum(coalesce(n, 0))", "count(n) > 0 ? sum(n) : null"] {
+        assert_eq!(warnings(aggregate, &documents), [""; 0], "{aggregate}");
+    }
+}
+
+#[test]
+fn a_misspelt_field_of_an_element_gets_the_right_name() {
+    let source = "partition_by = 'user'\nwhere = 'doc.items.exists(i, i.quantiy > 5)'";
+    let (_, meant) = surveyed("rekeyed", source, &[r#"{"user":1,"items":[{"quantity":6}]}"#]);
+    assert_eq!(meant, [Some("items.quantity".to_owned())]);
+}
+
+#[test]
+fn a_search_among_the_elements_that_a_join_removes_gets_a_warning() {
+    let source = "partition_by = []\njoin.o = { table = 'o', on = { 'items.p' = 'id' }, many = true }\n\
+                  where = 'doc.o.exists(o, o.items.exists(i, i.p == 7))'";
+    let warnings = definition("rekeyed", source).warnings();
+    assert!(warnings.len() == 1 && warnings[0].contains("finds no other items.p"), "{warnings:?}");
 }

@@ -55,7 +55,7 @@ impl ViewOmissions {
     /// States the numbers for the view of this name. `None` if it omits nothing.
     pub fn sentence(&self, name: &str) -> Option<String> {
         let documents = format!("leaves out {}", text::count(self.documents, "bad document"));
-        let values = format!("counts an unusable value as null in {}", text::count(self.values, "document"));
+        let values = format!("uses {} only in part", text::count(self.values, "document"));
         match (self.documents, self.values) {
             (0, 0) => None,
             (_, 0) => Some(format!("the view {name} {documents}")),
@@ -66,11 +66,7 @@ impl ViewOmissions {
 
     /// The [sentence](Self::sentence) with the next step.
     pub fn warning(&self, name: &str) -> Option<String> {
-        let step = match self.documents {
-            0 => "check the fields that its calculations and aggregates read".to_owned(),
-            _ => format!("`trivet view verify {name}` names the bad documents"),
-        };
-        self.sentence(name).map(|sentence| format!("{sentence}: {step}"))
+        self.sentence(name).map(|sentence| format!("{sentence}: `trivet view verify {name}` names them"))
     }
 }
 

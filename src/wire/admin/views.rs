@@ -232,6 +232,8 @@ pub struct ViewVerification {
     pub unfit: u64,
     /// Some of the bad documents.
     pub unfit_samples: Vec<BadDocumentDetails>,
+    /// Some of the documents that the view uses only in part, because it cannot use a value or an element.
+    pub partial_samples: Vec<BadDocumentDetails>,
     /// The result of each shard. It lacks the shards that a node of release 0.4 or older has compared.
     pub shards: Vec<(ShardId, ViewVerification)>,
 }
@@ -317,6 +319,7 @@ impl From<ViewVerification> for v1::VerifyViewResponse {
             samples: found.samples.into_iter().map(sample).collect(),
             unfit: found.unfit,
             unfit_samples: found.unfit_samples.into_iter().map(Into::into).collect(),
+            partial_samples: found.partial_samples.into_iter().map(Into::into).collect(),
             shards: found.shards.into_iter().map(encode_shard).collect(),
         }
     }
@@ -336,6 +339,7 @@ impl TryFrom<v1::VerifyViewResponse> for ViewVerification {
             samples: found.samples.into_iter().map(sample).collect::<Result<_>>()?,
             unfit: found.unfit,
             unfit_samples: found.unfit_samples.into_iter().map(Into::into).collect(),
+            partial_samples: found.partial_samples.into_iter().map(Into::into).collect(),
             shards: found.shards.into_iter().map(decode_shard).collect::<Result<_>>()?,
         })
     }
@@ -351,6 +355,7 @@ fn encode_shard((ShardId(shard), found): (ShardId, ViewVerification)) -> v1::Sha
         samples,
         unfit: bad,
         unfit_samples: examples,
+        partial_samples,
         ..
     } = found.into();
 
@@ -364,6 +369,7 @@ fn encode_shard((ShardId(shard), found): (ShardId, ViewVerification)) -> v1::Sha
         samples,
         unfit: bad,
         unfit_samples: examples,
+        partial_samples,
     }
 }
 
@@ -378,6 +384,7 @@ fn decode_shard(found: v1::ShardVerification) -> Result<(ShardId, ViewVerificati
         samples,
         unfit: bad,
         unfit_samples: examples,
+        partial_samples,
     } = found;
 
     let shards = Vec::new();
@@ -390,6 +397,7 @@ fn decode_shard(found: v1::ShardVerification) -> Result<(ShardId, ViewVerificati
         samples,
         unfit: bad,
         unfit_samples: examples,
+        partial_samples,
         shards,
     };
     Ok((ShardId(shard), found.try_into()?))
@@ -503,6 +511,7 @@ mod tests {
             ],
             unfit: 7,
             unfit_samples: vec![bad_document("o-3"), bad_document("o-4")],
+            partial_samples: vec![BadDocumentDetails { table: "t".to_owned(), key: "k".into(), why: "why".to_owned() }],
             shards: Vec::new(),
         };
         let found = ViewVerification { shards: vec![(ShardId(4), found.clone())], ..found };

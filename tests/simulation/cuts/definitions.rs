@@ -222,7 +222,7 @@ kind = "rekeyed"
 [[sources]]
 table = "products"
 join.lines = { table = "lines", on = { product_id = "$key" }, many = true }
-fields = { sold = "sum(doc.lines.quantity)", count = "size(doc.lines)" }
+fields = { sold = "coalesce(sum(doc.lines.quantity), 0)", count = "size(doc.lines)" }
 partition_by = "brand"
 order_by = ["-sold"]
 include = ["title", "sold", "count"]

@@ -85,7 +85,7 @@ fn each_element_of_a_stored_list_gets_its_match() {
     let inside = "join.'items.p' = { table = 'theirs', on = { id = 'items.id' }, include = ['kind'] }\n\
                   fields.food = \"doc.items.filter(i, i.p.kind == 'food').sum(i, i.n)\"\ninclude = ['food', 'items.p']";
     let kinds = json!([{"p": {"kind": "food"}}, {"p": {"kind": "home"}}, {"p": {"kind": "food"}}]);
-    let expected = json!([{"food": 6, "items": kinds}, {"food": 0, "items": [{"p": null}]}]);
+    let expected = json!([{"food": 6, "items": kinds}, {"food": null, "items": [{"p": null}]}]);
     assert_eq!(answer(&definition("rekeyed", "", inside), &shop()), expected);
 
     let of_ids = "for_each = 'ids'\njoin.p = { table = 'theirs', on = { id = 'ids' } }\ninclude = ['ids', 'p.kind']\norder_by = 'p.kind'";
@@ -292,9 +292,8 @@ fn assert_equal_to_model(number: usize, view: &MemoryView, tables: &[Table]) {
             1 => expected.extend(big.map(|n| json!({"id": product["id"], "sales": {"n": n}}))),
             _ => {
                 let is_mixed = (1..all.len()).contains(&big.count());
-                expected.push(
-                    json!({"id": product["id"], "count": all.len(), "n": all.iter().sum::<u64>(), "big": is_mixed}),
-                );
+                let sum = (!all.is_empty()).then(|| all.iter().sum::<u64>());
+                expected.push(json!({"id": product["id"], "count": all.len(), "n": sum, "big": is_mixed}));
             }
         }
     }
@@ -306,7 +305,7 @@ fn assert_equal_to_model(number: usize, view: &MemoryView, tables: &[Table]) {
     let mut rows = values(view);
     for row in rows.as_array_mut().unwrap() {
         if let Some(mean) = row.as_object_mut().unwrap().shift_remove("mean") {
-            assert!((mean.as_f64().unwrap_or(0.0) - row["n"].as_f64().unwrap()).abs() < 1e-9, "{mean} {row}");
+            assert!((mean.as_f64().unwrap_or(0.0) - row["n"].as_f64().unwrap_or(0.0)).abs() < 1e-9, "{mean} {row}");
         }
     }
     assert_eq!(rows, json!(expected));

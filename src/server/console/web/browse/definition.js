@@ -70,6 +70,6 @@ function findings({ lags, documents: found }) {
 function omissions({ documents: leftOut = 0, values = 0 } = {}) {
   return [
     Number(leftOut) > 0 && sentence(`the view leaves out ${count(Number(leftOut), 'bad document')}; \`trivet view verify\` names the bad documents`),
-    Number(values) > 0 && sentence(`the view counts an unusable value as null in ${count(Number(values), 'document')}`),
+    Number(values) > 0 && sentence(`the view uses ${count(Number(values), 'document')} only in part`),
   ].filter(Boolean);
 }
