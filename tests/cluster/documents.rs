@@ -118,17 +118,18 @@ async fn bad_documents_are_reported_when_a_view_is_created_described_and_listed(
     let described = cluster.trivet(&["view", "describe", "totals"]).ok();
     let listed = cluster.trivet(&["view", "list"]).ok();
     for said in [&created, &described, &listed] {
-        assert!(said.contains("4 of 5 documents are bad"), "{said}");
+        // Without a price, `where` excludes a document, as in SQL.
+        assert!(said.contains("3 of 5 documents are bad"), "{said}");
         assert!(said.contains("the field user is missing or empty"), "{said}");
-        assert!(said.contains("the field price, which `where` needs, is missing"), "{said}");
-        assert!(!said.contains("WARNING"), "{said}");
+        assert!(said.contains("`where` calculates with a value that is not a number"), "{said}");
+        assert!(said.lines().all(|line| !line.contains("WARNING") || line.contains("leaves out 3 bad")), "{said}");
     }
     // A corrected document counts immediately.
     client.table("sales").put("b", r#"{"user":2,"price":12}"#).await.expect("written");
     let documents = cluster.trivet(&["view", "describe", "totals", "-o", "json"]).json()["documents"].clone();
     assert_eq!(
         (&documents["unfit"], &documents["belonging"], &documents["complete"]),
-        (&json!(3), &json!(2), &json!(true))
+        (&json!(2), &json!(2), &json!(true))
     );
 
     // A view that is empty because of misspelt fields.
@@ -141,9 +142,9 @@ async fn bad_documents_are_reported_when_a_view_is_created_described_and_listed(
 
     // A definition with an unknown function is refused.
     let file = cluster.root().join("view.toml");
-    std::fs::write(&file, TOTALS.replace("doc.price * 1.1", "lower(doc.price)")).expect("a file is written");
+    std::fs::write(&file, TOTALS.replace("doc.price * 1.1", "soundex(doc.price)")).expect("a file is written");
     let refused = cluster.trivet(&["view", "create", &file.to_string_lossy()]).said();
-    assert!(refused.contains("calls lower, which does not exist") && refused.contains("startsWith"), "{refused}");
+    assert!(refused.contains("calls soundex, which does not exist") && refused.contains("startsWith"), "{refused}");
 }
 
 /// Deleting a missing document must not delay reads of the view.

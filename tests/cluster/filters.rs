@@ -175,6 +175,8 @@ async fn warnings_by_http(cluster: &Cluster, query: &str) -> Vec<String> {
         let page = ask(cluster.node(node).http, &request, &[], b"").await.json();
         assert!(page["rows"].is_array(), "{request}: {page}");
         warnings.extend(page["warnings"].as_array().into_iter().flatten().map(Value::to_string));
+        // Each page with such a row has this one.
+        warnings.dedup_by(|later, earlier| later == earlier && later.contains("rows without a value"));
 
         let Some(next) = page["cursor"].as_str() else { return warnings };
         next.clone_into(&mut cursor);
