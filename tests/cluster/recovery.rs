@@ -66,7 +66,8 @@ async fn a_cluster_without_quorum_recovers_from_the_surviving_replicas() {
     println!("{report}");
     let majority_lost =
         |shard: &&ShardInfo| shard.replicas.iter().filter(|replica| lost.contains(&replica.node)).count() >= 2;
-    let expected = shards.iter().filter(majority_lost).count() + 1;
+    // The kill can come just after the cluster has created carriers.
+    let expected = shards.iter().filter(majority_lost).count() + 1 + report.matches("(unused carrier)").count();
     assert!(report.contains(&format!("{expected} shards lost their majority")), "{report}");
 
     let unconfirmed = debug(&["apply", &plan_file, "--data", &directories[0]]);
