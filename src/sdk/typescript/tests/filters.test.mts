@@ -108,7 +108,7 @@ test("a question that cannot work gives one warning", async (t) => {
     deepEqual([found, warnings.length], [expected, 1]);
     match(warnings.pop() ?? "", warning);
   };
-  equal((await table.scan({ filter: [["coupon", "==", "x"]] }).toArray()).length, 1);
+  equal((await table.scan({ filter: [["coupon", "=", "x"]] }).toArray()).length, 1);
   equal(warnings.length, 0);
   warns(await table.count({ filter: [["coupon", "!=", "y"]] }), 12, /without a value in coupon/);
   const filter: FieldTest[] = [["cupon", "absent"]];
