@@ -18,7 +18,7 @@ pub mod wire {
     pub mod access {
         pub use trivet_wire::access::{
             AccessChange, AccessList, AnonymousCaller, AuditedTables, CallersResponse, GrantInfo, IssuedToken,
-            LoginRequest, NewToken, RoleInfo, TokenInfo, UserChange, UserInfo, WhoAmIResponse,
+            LoginRequest, NewToken, RoleInfo, TokenInfo, TokenRenewal, UserChange, UserInfo, WhoAmIResponse,
         };
     }
 

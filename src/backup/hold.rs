@@ -5,6 +5,7 @@
 
 use std::time::Duration;
 
+use trivet_base::catalog::HoldRow;
 use trivet_base::types::{Error, Timestamp};
 use trivet_client::{Admin, Client};
 use trivet_wire::admin::HistoryHold;
@@ -19,6 +20,8 @@ const RUNNING_HOLD: Duration = Duration::from_secs(15 * 60);
 pub const RENEW_EVERY: Duration = Duration::from_secs(60);
 /// How long a request waits for a catalog that has not answered the last one.
 const SILENT_CATALOG_TIMEOUT: Duration = Duration::from_secs(2);
+/// How long the cluster remembers its last backup: a hundred years.
+const REMEMBERED: Duration = Duration::from_secs(100 * 365 * 86_400);
 /// Maximum length of the name of a hold, in bytes. The catalog accepts no longer one.
 const NAME_BYTES_MAX: usize = 512;
 
@@ -76,10 +79,16 @@ impl<'a> BackupHold<'a> {
         let _ = self.set(self.place.canonical(), from, self.lasts()).await;
     }
 
-    /// The backup is complete: keeps the history since its version for the next one, or ends the hold.
+    /// The backup is complete: keeps the history since its version for the next one, or ends the hold. Also
+    /// records the version for the metric of the last backup.
     pub async fn finish(&self, version: Timestamp) {
         // Without a hold, the next backup works too, but may contain all rows.
         let _ = self.set(self.place.canonical(), version, self.next.unwrap_or_default()).await;
+
+        let place = HoldRow::LAST_BACKUP.to_owned();
+        let record = HistoryHold { place, tables: Vec::new(), from: version, lasts: REMEMBERED, awaits_next: false };
+        // Without the record, the metric shows an older backup.
+        let _ = self.admin.hold_history(record).await;
 
         // 0.3.0 names a hold as the user wrote the place. That hold would become overdue.
         if self.place.shown() != self.place.canonical() {

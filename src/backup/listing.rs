@@ -100,12 +100,12 @@ impl Backups {
         Backups { all, index, written_ms, damaged, unfinished }
     }
 
-    /// The readable backups, in the order in which they were taken. Their versions need not ascend.
+    /// The readable backups, from the oldest data to the newest. Their versions need not ascend.
     pub fn iter(&self) -> std::slice::Iter<'_, Backup> {
         self.all.iter()
     }
 
-    /// The readable backup that was taken last. See also [`Backups::damaged_after`].
+    /// The readable backup with the newest data. See also [`Backups::damaged_after`].
     pub fn newest(&self) -> Option<&Backup> {
         self.all.last()
     }

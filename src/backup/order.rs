@@ -1,7 +1,7 @@
-//! The order in which backups were taken.
+//! The order of backups, from the oldest data to the newest.
 //!
 //! Each backup has a number that is greater than all numbers in its place. So the order depends on no clock and on no
-//! cluster.
+//! cluster. Only a mirror can back up older data later. Its backup moves before the newer ones of other clusters.
 //!
 //! Backups of 0.3.0 have no number, and their version is that of the last write, which a truncation or an exchange of
 //! names can move back. Their order is inferred from the times of their files and from their tables. The next numbered
@@ -35,7 +35,24 @@ pub fn sorted(all: Vec<Backup>, written_ms: &HashMap<String, u64>) -> Vec<Backup
 
     // No numbered backup has seen the rest, so 0.3.0 has taken them later.
     all.extend(others.into_iter().flatten());
+    move_lagging_mirrors(&mut all);
     all
+}
+
+/// Moves each backup of a mirror before the backups of other clusters that have later data. Its time is that of the
+/// primary's clock, so the times can be compared. The backups of one cluster keep their order, which their chains need.
+fn move_lagging_mirrors(all: &mut [Backup]) {
+    for at in 0..all.len() {
+        let backup = &all[at];
+        if !backup.manifest.of_mirror {
+            continue;
+        }
+
+        let time_ms = backup.time_ms();
+        let is_newer = |other: &&Backup| other.manifest.cluster != backup.manifest.cluster && other.time_ms() > time_ms;
+        let newer = all[..at].iter().rev().take_while(is_newer).count();
+        all[at - newer..=at].rotate_right(1);
+    }
 }
 
 /// The order by version. Folders of the same version differ by a number, which grows in length.

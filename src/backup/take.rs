@@ -162,8 +162,8 @@ impl BackupCommand<'_> {
             self.meter.note(&damaged.message);
         }
         // The last run may have ended between its manifest and this step.
-        if let Some(newest) = backups.newest() {
-            BackupProgress::remove(self.place, &newest.name).await;
+        if let Some(last) = backups.iter().max_by_key(|backup| backup.manifest.sequence) {
+            BackupProgress::remove(self.place, &last.name).await;
         }
 
         let mut unfinished = self.unfinished(&backups, &selection).await?;

@@ -1,6 +1,7 @@
 //! What the client and the server share, without network or disk: plain values ([`types`]), roles ([`access`]), encoded
 //! keys and shard maps ([`keyspace`]), limits as arithmetic ([`limits`]), patches of JSON ([`document`]), time,
-//! randomness and tasks ([`runtime`]), and the rows that describe the cluster ([`catalog`]).
+//! randomness and tasks ([`runtime`]), the memory of a read ([`read_allowance`]), and the rows that describe the cluster
+//! ([`catalog`]).
 //!
 //! Every other crate depends on this one, so a change here compiles everything again. Code that only the server needs
 //! belongs in a higher crate.
@@ -12,6 +13,7 @@ pub mod document;
 pub mod fingerprint;
 pub mod keyspace;
 pub mod limits;
+pub mod read_allowance;
 pub mod runtime;
 pub mod text;
 pub mod types;

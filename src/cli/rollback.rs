@@ -3,14 +3,17 @@
 use bytes::Bytes;
 use serde_json::{Value, json};
 use trivet_base::runtime::Clock;
-use trivet_base::types::{Answer, ReadLevel, Row, ScanBounds, Timestamp, Versioned};
-use trivet_client::{Difference, Rollback, RollbackReport, Table};
+use trivet_base::types::{Answer, ReadLevel, Reason, Row, ScanBounds, Timestamp, Versioned};
+use trivet_client::orders::schema::{ORDERS, TIMEOUTS_TABLE};
+use trivet_client::orders::{Orders, TimeoutHold};
+use trivet_client::{Client, Difference, Rollback, RollbackReport, Table};
 
 use super::data::VALUE_WIDTH;
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{output, text, time};
+use crate::orders::held_timeouts_note;
 
 /// Why a rollback deletes a key that had a value at the moment.
 const EXPIRED: &str = "the value of that moment has expired";
@@ -20,6 +23,8 @@ const EXPIRED: &str = "the value of that moment has expired";
 /// Keys that were created since then are deleted, and deleted keys return. A tag changes atomically if its changes fit
 /// into one batch; otherwise each key changes on its own. With --tag, --prefix or --all, a key that is written after its
 /// comparison keeps its value, and the command exits with 3. After an interruption, run the same command again.
+///
+/// With --prefix or --all, a rollback of the orders or their timeouts makes the timeouts wait: see `trivet order expire`.
 #[derive(Clone, Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("keys").required(true))]
 #[command(
@@ -81,10 +86,16 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         (None, None, None) => return Err(Stop::usage("name a key, or give --tag, --prefix or --all")),
     };
 
-    let table = global.connect_for_bulk().await?.table(&*args.table);
-    let rollback = table.plan_rollback(bounds, args.to).await?;
+    let client = global.connect_for_bulk().await?;
+    let mut rollback = client.table(&*args.table).plan_rollback(bounds.clone(), args.to).await?;
     if args.dry_run {
         return preview(rollback, global).await;
+    }
+
+    // The rollback of one order is a decision about that order. That of many undoes payments which nobody has looked at.
+    let holds_timeouts = args.tag.is_none() && [ORDERS, TIMEOUTS_TABLE].contains(&args.table.as_str());
+    if holds_timeouts {
+        rollback = hold_timeouts(rollback, bounds, &args, &client).await?;
     }
 
     let report = rollback.apply().await.map_err(|error| {
@@ -92,7 +103,29 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         let advice = "some keys may be rolled back already: remove the cause, and run the same command again";
         Stop { message: format!("{}\n{advice}", stop.message), ..stop }
     })?;
+    if holds_timeouts && let Some(note) = held_timeouts_note(&client).await {
+        eprintln!("note: {note}");
+    }
     show(&report, global)
+}
+
+/// Holds the timeouts of checkouts, and returns the rollback that leaves them held.
+async fn hold_timeouts(planned: Rollback, bounds: ScanBounds, args: &Args, client: &Client) -> Ended<Rollback> {
+    let orders = Orders::new(client.clone());
+    let hold = TimeoutHold::new(&orders)?;
+    if args.table == TIMEOUTS_TABLE {
+        return Ok(hold.plan_rollback(bounds, args.to).await?);
+    }
+
+    match hold.hold_all().await {
+        Err(error) if error.reason == Reason::PermissionDenied => {
+            eprintln!(
+                "warning: timeouts of checkouts can cancel the orders whose payments this rollback undoes: {error}"
+            );
+        }
+        held => held?,
+    }
+    Ok(planned)
 }
 
 async fn one_key(table: &Table, key: Bytes, args: &Args, global: &Global) -> Ended {

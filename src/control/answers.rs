@@ -23,7 +23,7 @@ use crate::mirror::{self, MirrorAsk};
 use crate::nodes::levels::{self, UpgradeAsk};
 use crate::nodes::node_states::{self, BalancingAsk, DecommissionAsk, NodeStateAsk};
 use crate::nodes::{members, recovery, repairs};
-use crate::policies::access::{self, AccessAsk};
+use crate::policies::access::{self, AccessAsk, RenewalAsk};
 use crate::policies::approvals::{self, PlansAsk};
 use crate::policies::rules::{self, RulesAsk};
 use crate::policies::settings::{self, SettingsAsk, ValuesAsk};
@@ -90,6 +90,7 @@ async fn answer_at_once(dispatcher: &Dispatcher, kind: &str, body: &[u8]) -> Res
         UpgradeAsk::KIND => lead(writer, body, |ask| levels::upgrade_here(writer, ask)).await,
         RulesAsk::KIND => lead(writer, body, |ask| rules::change_rules_here(writer, ask)).await,
         AccessAsk::KIND => lead(writer, body, |ask| access::change_access_here(writer, ask)).await,
+        RenewalAsk::KIND => lead(writer, body, |ask| access::renew_token_here(writer, ask)).await,
         SettingsAsk::KIND => lead(writer, body, |ask| settings::change_here(writer, ask)).await,
         ValuesAsk::KIND => reply::<ValuesAsk>(settings::values_here(writer.node(), decode(body)?).await),
         PlansAsk::KIND => lead(writer, body, |ask| approvals::change_plans_here(writer, ask)).await,

@@ -22,6 +22,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// How long the catalog keeps the request ids of a former table. An id may be dated one retention time ahead, and is valid
 /// for another. The third is a margin for the clocks of the nodes.
 const FORMER_REQUESTS_KEPT_MS: u64 = 3 * trivet_shard::REQUEST_RETENTION_MS;
+/// How long the catalog remembers which table had a name that is now free: 30 days.
+const FREE_NAME_KEPT_MS: u64 = 30 * 86_400_000;
 
 /// Interval between checks of new views.
 const VIEWS_WAIT: Duration = Duration::from_millis(200);
@@ -148,6 +150,11 @@ async fn maintain_catalog(writer: &CatalogWriter) -> Result<()> {
     let forgotten_ms = writer.node().clock().wall_ms().saturating_sub(FORMER_REQUESTS_KEPT_MS);
     if directory.former_requests_before(forgotten_ms).next().is_some() {
         writer.write_if_due(|directory| change::forget_requests(directory, forgotten_ms)).await?;
+    }
+
+    let released_ms = writer.node().clock().wall_ms().saturating_sub(FREE_NAME_KEPT_MS);
+    if directory.names_released_before(released_ms).next().is_some() {
+        writer.write_if_due(|directory| change::forget_names(directory, released_ms)).await?;
     }
 
     let dropping: Option<TableId> = directory.dropping().map(|table| table.id).next();

@@ -25,7 +25,7 @@ use crate::peers::ask::{
 };
 use crate::replicas::{
     AllSealedAsk, FreeSpaceAsk, MemberAsk, NeededAsk, ReleaseAsk, RemovableAsk, SealAsk, SealedAsk, StoppingAsk,
-    StoredAsk, TransferAsk,
+    StoredAsk, TransferAsk, Vitals,
 };
 use crate::router::{
     CutAtAsk, FetchAsk, MirrorCutAsk, NewestAsk, NewestOfOneAsk, SurveyAsk, WakeDriverAsk, answer_one, answer_several,
@@ -180,7 +180,8 @@ impl Answers for Node {
                 TransferAsk::KIND => reply::<TransferAsk>(self.handover().transfer(decode(&body)?).await),
                 NeededAsk::KIND => reply::<NeededAsk>(Ok(self.handover().needed(decode(&body)?))),
                 StoppingAsk::KIND => reply::<StoppingAsk>(Ok(self.handover().note_leaving(decode(&body)?))),
-                FreeSpaceAsk::KIND => reply::<FreeSpaceAsk>(Ok(self.fitness().space().answer(decode(&body)?))),
+                FreeSpaceAsk::KIND => reply::<FreeSpaceAsk>(Ok(self.fitness().space().answer_notice(decode(&body)?))),
+                Vitals::KIND => reply::<Vitals>(Ok(self.fitness().exchange_vitals(decode(&body)?))),
 
                 // Rules.
                 HealthAsk::KIND => reply::<HealthAsk>(Ok(self.monitor().health(&decode(&body)?))),

@@ -4,7 +4,8 @@
 //! identity. If one of them is already a member of a cluster, the new node joins that cluster. Otherwise the node with
 //! the lowest id waits until a majority of the list, itself included, responds and has empty data directories. Then it
 //! bootstraps the cluster: it generates the cluster's id and starts shard 0 with itself as the only voter. All others
-//! join it. So an initial member whose disk was wiped never bootstraps a second cluster while the first one is running.
+//! join it. A node that has once received an answer from a member never bootstraps, even if that member cannot admit it. So
+//! initial members whose disks were wiped create no second cluster, also while the survivor is stopped for a recovery.
 //! No other node may take the place of the lowest one: nodes that cannot reach each other could then both count the
 //! same third node towards their majorities. A node that waits says in its log and in `/readyz` what it waits for.
 //!
@@ -105,12 +106,13 @@ async fn run(node: Newcomer) {
         replicas::keep_reconciling(host);
 
         let mut log_at = member.clock().now() + WAITING_LOGGED_AFTER;
+        let mut known_member = None;
         while member.identity().is_none() {
             if let Some(missing) = reach.missing().filter(|_| member.clock().now() >= log_at) {
                 tracing::warn!("this node is not a member of a cluster yet: {missing}");
                 log_at = member.clock().now() + WAITING_LOGGED_EVERY;
             }
-            match become_member(&node).await {
+            match become_member(&node, &mut known_member).await {
                 Ok(JoinProgress::Done) => break,
                 Ok(JoinProgress::Again) => sleep(ROUND_WAIT).await,
                 Err(error) => return member.life().fail(error),
@@ -125,18 +127,23 @@ async fn run(node: Newcomer) {
     member.life().run_until_stopping(formed).await;
 }
 
-/// One attempt of a node without a cluster to become a member.
-async fn become_member(node: &Newcomer) -> Result<JoinProgress> {
+/// One attempt of a node without a cluster to become a member. `known_member` keeps the address at which a member of an
+/// existing cluster has last answered.
+async fn become_member(node: &Newcomer, known_member: &mut Option<String>) -> Result<JoinProgress> {
     let around = node.member.look_around().await;
-    for (given, who) in &around.given {
-        if matches!(who, Who::Member(_))
-            && let JoinProgress::Done = try_join(node, &given.address).await?
-        {
+    for (given, _) in around.given.iter().filter(|(_, who)| matches!(who, Who::Member(_))) {
+        *known_member = Some(given.address.clone());
+        if let JoinProgress::Done = try_join(node, &given.address).await? {
             return Ok(JoinProgress::Done);
         }
     }
 
-    // No member has admitted this node. Only the lowest id may create a cluster, and only with a majority.
+    if let Some(address) = known_member {
+        node.reach.set_missing(Some(describe_wait_for_admission(address)));
+        return Ok(JoinProgress::Again);
+    }
+
+    // No member has answered. Only the lowest id may create a cluster, and only with a majority.
     if let Bootstrap::Found { peers } = &node.member.options().bootstrap {
         let newcomers = around.given.iter().filter(|(_, who)| matches!(who, Who::Newcomer));
         let newcomers: BTreeSet<Option<NodeId>> = newcomers.map(|(given, _)| given.node).collect();
@@ -151,16 +158,16 @@ async fn become_member(node: &Newcomer) -> Result<JoinProgress> {
     Ok(JoinProgress::Again)
 }
 
-/// What a node that could not become a member waits for, and what the operator can do.
-fn describe_wait(me: NodeId, bootstrap: &Bootstrap, around: &Around) -> String {
-    if let Some((given, _)) = around.given.iter().find(|(_, who)| matches!(who, Who::Member(_))) {
-        return format!(
-            "the node at {} is a member, but cannot admit this node yet: check with `trivet cluster status` that a \
-             majority of its cluster runs",
-            given.address
-        );
-    }
+/// What a node waits for that knows a member at this address, and what the operator can do.
+fn describe_wait_for_admission(address: &str) -> String {
+    format!(
+        "the node at {address} is a member, but cannot admit this node yet: check with `trivet cluster status` that a \
+         majority of its cluster runs. If most of its disks are lost, follow docs/operate/recover.md"
+    )
+}
 
+/// What a node waits for that has found no member, and what the operator can do.
+fn describe_wait(me: NodeId, bootstrap: &Bootstrap, around: &Around) -> String {
     let peers = match bootstrap {
         Bootstrap::Found { peers } => peers,
         Bootstrap::Join { addresses } => {

@@ -204,6 +204,7 @@ impl Node {
         self.notices().set(ProblemCode::TransactionStuck, self.router().transactions().stuck());
         let mut problems = self.notices().problems(self.id());
         problems.extend(self.monitor().slow_disk());
+        problems.extend(self.fitness().ailments());
         problems.extend(self.views().problems());
         problems.extend(self.checks().problems());
 

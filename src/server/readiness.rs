@@ -2,7 +2,7 @@
 //!
 //! The checks hold weak references, so they do not keep the node alive.
 
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use trivet_base::catalog::Directory;
@@ -16,6 +16,11 @@ use crate::service::Health;
 
 /// How often grpc.health.v1 is updated from the checks.
 const PUBLISH_EVERY: Duration = Duration::from_millis(100);
+/// A node that has lost a kind of readiness dismisses its clients at once, and then after this many further updates.
+/// A load balancer sends them back until it has noticed the loss.
+const DISMISS_EVERY: u32 = 50;
+/// The dismissals end after this many updates, because a mirror or an evacuated node may stay unready for good.
+const DISMISS_FOR: u32 = 600;
 /// First and longest pause before a starting node compares its replicas with their leaders again.
 const COMPARE_PAUSE_FIRST: Duration = Duration::from_millis(20);
 const COMPARE_PAUSE_LONGEST: Duration = Duration::from_millis(500);
@@ -58,19 +63,51 @@ impl Readiness {
         self.require(name, move || Err(problem.to_owned()));
     }
 
-    /// Keeps grpc.health.v1 equal to the checks. Never returns.
-    pub async fn publish(&self, health: Health) {
+    /// Keeps grpc.health.v1 equal to the checks, and dismisses the clients of a node that is no longer ready. Never
+    /// returns.
+    pub async fn publish(&self, health: Health, node: Weak<Node>) {
         let mut published = [false; 3];
+        let mut losses = ReadinessLosses::default();
         loop {
             let now @ [any, all, writes] = [&self.any, &self.all, &self.writes].map(Checks::pass);
+            let must_dismiss = losses.update(published, now);
+
             if now != published {
                 health.set_serving(all).await;
                 health.set_serving_any(any).await;
                 health.set_serving_writes(writes).await;
                 published = now;
             }
+            if must_dismiss && may_others_be_ready(&node).await {
+                health.dismiss_clients();
+            }
             sleep(PUBLISH_EVERY).await;
         }
+    }
+}
+
+/// False if no node can be ready. A load balancer would then refuse a dismissed client, which would lose the reads that
+/// need no quorum.
+async fn may_others_be_ready(node: &Weak<Node>) -> bool {
+    let Some(node) = node.upgrade() else { return false };
+    node.reach().check_catalog().is_ok() || !node.takeover().is_catalog_majority_stopped().await
+}
+
+/// For each kind of readiness that the node has lost and not regained, the number of updates since the loss.
+#[derive(Default)]
+struct ReadinessLosses([Option<u32>; 3]);
+
+impl ReadinessLosses {
+    /// Records one update. Returns whether the node dismisses its clients now.
+    fn update(&mut self, before: [bool; 3], now: [bool; 3]) -> bool {
+        for (kind, age) in self.0.iter_mut().enumerate() {
+            *age = match (before[kind], now[kind]) {
+                (_, true) => None,
+                (true, false) => Some(0),
+                (false, false) => age.map(|age| age + 1).filter(|&age| age <= DISMISS_FOR),
+            };
+        }
+        self.0.iter().flatten().any(|age| age.is_multiple_of(DISMISS_EVERY))
     }
 }
 
@@ -187,5 +224,28 @@ fn accepts_writes(node: &Node) -> CheckResult {
     match node.directory().passive_mirror() {
         Some(row) => Err(format!("this cluster is {}, and refuses writes", row.role.in_words())),
         None => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_recent_loss_of_readiness_dismisses_clients() {
+        let mut losses = ReadinessLosses::default();
+        let mut dismissals = |before, now| {
+            let first = losses.update(before, now);
+            u32::from(first) + (0..2 * DISMISS_FOR).map(|_| u32::from(losses.update(now, now))).sum::<u32>()
+        };
+        let [starting, ready, mirror] = [[false; 3], [true; 3], [true, true, false]];
+
+        assert_eq!(dismissals(starting, starting), 0);
+        assert_eq!(dismissals(starting, ready), 0);
+        assert_eq!(dismissals(ready, mirror), 1 + DISMISS_FOR / DISMISS_EVERY);
+
+        assert!(losses.update(mirror, starting));
+        assert!(!losses.update(starting, mirror));
+        assert!((0..DISMISS_FOR).all(|_| !losses.update(mirror, mirror)), "the node has recovered");
     }
 }

@@ -176,7 +176,8 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     http.serve_data(Gateway::new(grpc.in_process(), http_addr, config.http_data, config.http_public_tables.clone()));
 
     ready.require("started", || Ok(()));
-    let watching = runtime::spawn(watch(recorder, ready.clone(), grpc.health(), Arc::downgrade(&engine)));
+    let watching =
+        runtime::spawn(watch(recorder, ready.clone(), grpc.health(), Arc::downgrade(&node), Arc::downgrade(&engine)));
     tracing::info!(node = config.id.0, grpc = %grpc_addr, http = %http_addr, data = %config.data.display(), "serving");
     Ok(Running { config, settings, clock, ready, http, grpc, node, writer, storage: engine, watching })
 }
@@ -394,7 +395,7 @@ fn timers(config: &Config) -> raft::Timers {
 }
 
 /// Keeps grpc.health.v1 equal to /readyz, adds histogram samples to their buckets, and updates the gauges of sizes.
-async fn watch(recorder: Recorder, ready: Readiness, health: Health, storage: Weak<Rocks>) {
+async fn watch(recorder: Recorder, ready: Readiness, health: Health, node: Weak<Node>, storage: Weak<Rocks>) {
     let note = async {
         // `gauges` reads from the file system, so it runs on a thread for blocking work.
         while let Some(engine) = storage.upgrade()
@@ -407,5 +408,5 @@ async fn watch(recorder: Recorder, ready: Readiness, health: Health, storage: We
             runtime::sleep(STORAGE_INTERVAL).await;
         }
     };
-    tokio::join!(ready.publish(health), note, recorder.fold_samples());
+    tokio::join!(ready.publish(health, node), note, recorder.fold_samples());
 }

@@ -2,9 +2,11 @@
 //! stops and starts again in the same process.
 
 use std::io::{self, Write};
+use std::time::Duration;
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::signal::unix::{Signal, SignalKind, signal};
+use trivet_base::runtime::error_log;
 
 use super::config::memory;
 use super::links::RunnerSupervisor;
@@ -13,6 +15,8 @@ use crate::ops::logs;
 
 /// The exit code of a process ended by a second signal.
 const SECOND_SIGNAL_EXIT: i32 = 1;
+/// How long a stopped node waits for its blocking threads. One may hang on an audit log that is a full pipe.
+const THREADS_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Runs `trivet serve`: reads the configuration and runs a node on a new runtime. Returns when a signal has stopped the
 /// node, or when the node cannot continue. With `--check-config`, only prints the effective configuration.
@@ -49,7 +53,12 @@ pub fn serve(flags: &Flags) -> Result<(), Error> {
         .enable_all()
         .build()
         .map_err(|source| Error::System { what: "the runtime cannot start".into(), source })?;
-    runtime.block_on(run_with(config, Running::start_link_runner))
+
+    logs::start_queue();
+    let ended = runtime.block_on(run_with(config, Running::start_link_runner));
+    runtime.shutdown_timeout(THREADS_TIMEOUT);
+    error_log::flush();
+    ended
 }
 
 /// Runs a node until SIGTERM or SIGINT stops it, or until it cannot continue. It starts no link runner.
@@ -133,6 +142,7 @@ async fn serve_and_stop(
         // The node may take long to stop. A second signal shows that the operator does not want to wait.
         if !matches!(end, StopCause::DamagedStore) {
             tracing::warn!(signal = name, "received a second signal: the process ends at once");
+            error_log::flush();
             std::process::exit(SECOND_SIGNAL_EXIT);
         }
         end = on_signal(name);

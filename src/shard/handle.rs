@@ -11,7 +11,7 @@ use tokio::sync::{mpsc, oneshot, watch};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Clock, Instant, Pool, Wait, timeout_at, waiting};
 use trivet_base::types::{
-    Epoch, Error, NodeId, Outcome, Rank, Reason, ReplicaId, Result, Role, ShardId, TableId, Timestamp, Write,
+    Epoch, Error, NodeId, Outcome, Rank, Reason, ReplicaId, Result, Role, ShardId, TableId, TimeTrust, Timestamp, Write,
 };
 use trivet_raft::{Group, GroupRole, Kind};
 use trivet_storage::Engine;
@@ -379,6 +379,16 @@ impl Shard {
         self.enqueue(PendingKind::Command(command.to_log()), command.bytes(), deadline).await.map(drop)
     }
 
+    /// Refuses a log entry while this node cannot rely on its time. Each entry advances the shard's time for good, and
+    /// values expire and history is trimmed by that time. The only voter of a group need not wait for another node.
+    pub(crate) fn check_time(&self) -> Result<()> {
+        if self.clock.trust() == TimeTrust::Unchecked && self.line.status.borrow().voters.len() > 1 {
+            let text = "this node has not compared its clock with that of another node yet; try again in a moment";
+            return Err(Error::new(Reason::NotReady, text));
+        }
+        self.clock.check_uncontested()
+    }
+
     /// Queues an entry for the proposer, and waits for its outcome.
     pub(super) async fn enqueue(&self, kind: PendingKind, bytes: usize, deadline: Instant) -> Result<Outcome> {
         let since = self.clock.now();
@@ -388,6 +398,7 @@ impl Shard {
                 "the deadline had passed before the request began; use a longer deadline",
             ));
         }
+        self.check_time()?;
         if self.line.writer.queue_bytes() > LOG_QUEUE_BYTES_MAX {
             ::metrics::counter!(metrics::OVERLOADED).increment(1);
             return Err(Error::new(Reason::Overloaded, "the disk cannot keep up with the writes; slow down")

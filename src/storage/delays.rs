@@ -1,4 +1,4 @@
-//! Remembers when the disk was slow, to report a slow disk and to explain slow writes.
+//! Remembers when the disk was slow, to report a slow disk and to explain slow writes. Also measures its usual speed.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -12,6 +12,9 @@ const WINDOW: Duration = Duration::from_secs(30);
 const SLOW_BATCHES_MIN: usize = 5;
 /// Number of slow batches kept. They cover at least a minute, the longest deadline of a call.
 const KEPT_MAX: usize = 600;
+/// Number of syncs that give the usual speed, and how many of the longest among them do not count.
+const SYNCS_KEPT: usize = 8;
+const SYNC_OUTLIERS: usize = 2;
 
 /// Start and end of the latest slow batches, oldest first.
 #[derive(Debug, Default)]
@@ -52,11 +55,50 @@ impl Delays {
     }
 }
 
+/// The ends and durations of the latest syncs, oldest first.
+#[derive(Debug, Default)]
+pub(super) struct SyncTimes(VecDeque<(Instant, Duration)>);
+
+impl SyncTimes {
+    /// Records a completed sync.
+    pub(super) fn note(&mut self, ended: Instant, took: Duration) {
+        if self.0.len() == SYNCS_KEPT {
+            self.0.pop_front();
+        }
+        self.0.push_back((ended, took));
+    }
+
+    /// The mean duration of the syncs within [`WINDOW`], without the outliers. `None` if there are too few.
+    pub(super) fn usual(&self, now: Instant) -> Option<Duration> {
+        let recent = self.0.iter().filter(|(ended, _)| now - *ended < WINDOW);
+        let mut times: Vec<Duration> = recent.map(|&(_, took)| took).collect();
+        times.sort_unstable();
+        times.truncate(times.len().saturating_sub(SYNC_OUTLIERS));
+        times.iter().sum::<Duration>().checked_div(times.len() as u32)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use trivet_base::runtime::Clock;
 
     use super::*;
+
+    #[test]
+    fn the_usual_sync_time_ignores_two_outliers_and_old_syncs() {
+        let now = Clock::system().now();
+        let ms = Duration::from_millis;
+        let mut times = SyncTimes::default();
+        let mut after = |syncs: &[u64]| {
+            syncs.iter().for_each(|&took| times.note(now, ms(took)));
+            times.usual(now)
+        };
+        assert_eq!(after(&[4, 4]), None);
+        assert_eq!(after(&[4, 4, 4, 4, 400, 400]), Some(ms(4)));
+        assert_eq!(after(&[400]), Some(ms(70)));
+        assert_eq!(after(&[4; 6]), Some(ms(4)));
+        assert_eq!(times.usual(now + WINDOW), None);
+    }
 
     #[test]
     fn only_recent_slow_batches_count() {

@@ -106,7 +106,6 @@ pub type FatalHook = std::sync::Arc<dyn Fn(&Error) + Send + Sync>;
 pub fn abort_on_fatal() -> FatalHook {
     std::sync::Arc::new(|error| {
         tracing::error!(%error, "cannot make the log durable: ending the process, because later writes could be lost; check the disk, then start the node again");
-        eprintln!("trivet: cannot make the log durable: {error}");
-        std::process::abort();
+        trivet_base::runtime::error_log::abort(&format!("trivet: cannot make the log durable: {error}"));
     })
 }

@@ -25,7 +25,7 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Clock, Instant, simulation, spawn};
 use trivet_base::types::ShardId;
 
-use super::delays::Delays;
+use super::delays::{Delays, SyncTimes};
 use super::log_queue::{BATCH_BYTES_MAX, LogChange, LogOp, LogQueue, QueuedOp};
 use super::metrics::LogMetrics;
 use super::pace::{BatchPacer, WritesPerAppend};
@@ -46,6 +46,7 @@ struct WriterState {
     /// Time at which the writer began to write the current batch. `None` when no batch is being written or synced.
     outstanding: Mutex<Option<Instant>>,
     delays: Mutex<Delays>,
+    sync_times: Mutex<SyncTimes>,
 }
 
 impl WriterState {
@@ -111,6 +112,7 @@ impl LogWriter {
             bytes: AtomicUsize::new(0),
             outstanding: Mutex::new(None),
             delays: Mutex::default(),
+            sync_times: Mutex::default(),
         });
         let worker = WriterThread { shared: shared.clone(), fatal, metrics: LogMetrics::new(), clock: Clock::system() };
 
@@ -229,6 +231,12 @@ impl LogWriter {
     /// A sentence if several batches were slow lately.
     pub fn slowness(&self, now: Instant) -> Option<String> {
         self.shared.delays.lock().problem(now)
+    }
+
+    /// The usual duration of the latest syncs; `None` if there were hardly any lately.
+    #[doc(hidden)]
+    pub fn sync_time(&self, now: Instant) -> Option<Duration> {
+        self.shared.sync_times.lock().usual(now)
     }
 
     /// Writes what is queued and ends the thread. Later operations fail with [`Error::Stopped`]. Blocks until the last
@@ -422,7 +430,9 @@ impl WriterThread {
             if let Err(error) = self.shared.engine.sync() {
                 return Err((error, ops));
             }
-            self.metrics.sync_seconds.record(self.clock.now().duration_since(written));
+            let synced = self.clock.now();
+            self.metrics.sync_seconds.record(synced - written);
+            self.shared.sync_times.lock().note(synced, synced - written);
         }
         complete(&mut ops);
         Ok(())

@@ -39,11 +39,19 @@ const AVERAGED_KEYS: u64 = 32;
 /// The newest version of a key, if it has one.
 type ReadResult = Result<Option<Version>>;
 
+/// The size of values that were discarded, because they exceeded the limit of their reader.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Oversized(pub usize);
+
+/// A result, unless it exceeds the limit of its reader.
+pub type Limited<T> = std::result::Result<T, Oversized>;
+
 /// A reader that waits for a key.
 struct Miss {
     wanted: (Bytes, Timestamp),
+    bytes_max: usize,
     /// Gets `None` if the batch has ended before this key.
-    answer: oneshot::Sender<Option<ReadResult>>,
+    answer: oneshot::Sender<Option<Limited<ReadResult>>>,
     _place: OwnedSemaphorePermit,
 }
 
@@ -66,13 +74,36 @@ pub struct Misses {
 /// disk. Returns at least one result if there is a key; ask again for the rest. Returns `None` if the read panicked or
 /// the runtime is stopping.
 pub async fn read(engine: &Arc<dyn Engine>, keys: &[Bytes], at: Timestamp) -> Option<Vec<Result<Option<Version>>>> {
+    read_within(engine, keys, at, usize::MAX).await?.ok()
+}
+
+/// Like [`read`], but discards the values if they have more than `bytes_max` bytes. So they take no memory until the
+/// reader is polled again.
+pub async fn read_within(
+    engine: &Arc<dyn Engine>,
+    keys: &[Bytes],
+    at: Timestamp,
+    bytes_max: usize,
+) -> Option<Limited<Vec<ReadResult>>> {
     if let ([key], Some(misses)) = (keys, engine.misses()) {
-        return Some(vec![misses.read(engine, key, at).await?]);
+        return Some(misses.read(engine, key, at, bytes_max).await?.map(|answer| vec![answer]));
     }
 
     let wanted: Vec<_> = keys.iter().take(BATCH_KEYS_MAX).map(|key| (key.clone(), at)).collect();
     let engine = engine.clone();
-    THREADS.run(move || read_batch(&*engine, &wanted, || false)).await
+    let reading = THREADS.run(move || {
+        let answers = read_batch(&*engine, &wanted, || false);
+        check_size(answers.iter().map(value_bytes).sum(), bytes_max).map(|()| answers)
+    });
+    reading.await
+}
+
+fn value_bytes(answer: &ReadResult) -> usize {
+    if let Ok(Some(Version { value: Some(value), .. })) = answer { value.len() } else { 0 }
+}
+
+fn check_size(bytes: usize, bytes_max: usize) -> Limited<()> {
+    if bytes > bytes_max { Err(Oversized(bytes)) } else { Ok(()) }
 }
 
 /// Reads keys until their values are too large, or until `is_late`, which is called after each key.
@@ -84,9 +115,7 @@ fn read_batch(
     let mut answers = Vec::with_capacity(wanted.len());
     let mut bytes = 0;
     engine.newest_versions(wanted, &mut |answer| {
-        if let Ok(Some(Version { value: Some(value), .. })) = &answer {
-            bytes += value.len();
-        }
+        bytes += value_bytes(&answer);
         answers.push(answer);
         if is_late() || bytes >= BATCH_BYTES_MAX { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     });
@@ -105,11 +134,17 @@ impl Misses {
         })
     }
 
-    async fn read(self: &Arc<Self>, engine: &Arc<dyn Engine>, key: &Bytes, at: Timestamp) -> Option<ReadResult> {
+    async fn read(
+        self: &Arc<Self>,
+        engine: &Arc<dyn Engine>,
+        key: &Bytes,
+        at: Timestamp,
+        bytes_max: usize,
+    ) -> Option<Limited<ReadResult>> {
         loop {
             let _place = self.places.clone().acquire_owned().await.ok()?;
             let (answer, answered) = oneshot::channel();
-            if let Some(batch) = self.join(Miss { wanted: (key.clone(), at), answer, _place }) {
+            if let Some(batch) = self.join(Miss { wanted: (key.clone(), at), bytes_max, answer, _place }) {
                 spawn(self.clone().serve(engine.clone(), batch));
             }
             if let Some(answer) = answered.await.ok()? {
@@ -150,8 +185,9 @@ impl Misses {
 
         let mut answers = answers.into_iter();
         for miss in waiting {
+            let answer = answers.next().map(|answer| check_size(value_bytes(&answer), miss.bytes_max).map(|()| answer));
             // An error means that the reader has given up.
-            let _ = miss.answer.send(answers.next());
+            let _ = miss.answer.send(answer);
         }
     }
 
@@ -179,7 +215,7 @@ mod tests {
 
     fn miss(misses: &Misses) -> Miss {
         let _place = misses.places.clone().try_acquire_owned().unwrap();
-        Miss { wanted: Default::default(), answer: oneshot::channel().0, _place }
+        Miss { wanted: Default::default(), bytes_max: 0, answer: oneshot::channel().0, _place }
     }
 
     #[test]

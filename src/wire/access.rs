@@ -3,7 +3,7 @@
 pub use super::proto::v1::access_change::Change as AccessChange;
 pub use super::proto::v1::{
     AccessList, AnonymousCaller, AuditedTables, CallersResponse, GrantInfo, IssuedToken, LoginRequest, NewToken,
-    RoleInfo, TokenInfo, UserChange, UserInfo, WhoAmIResponse,
+    RoleInfo, TokenInfo, TokenRenewal, UserChange, UserInfo, WhoAmIResponse,
 };
 use trivet_base::access::{Grant, Policy, built_in_roles};
 use trivet_base::types::{Error, Result};

@@ -112,6 +112,11 @@ pub fn distrust<'a>(error: &'a (dyn std::error::Error + 'static)) -> Option<&'a 
     cause(error)
 }
 
+/// Whether a connection attempt has failed because the host name has no address.
+pub fn is_unresolved(error: &(dyn std::error::Error + 'static)) -> bool {
+    cause::<Unresolved>(error).is_some()
+}
+
 /// The content of an I/O error in a chain of errors, if it has this type.
 fn cause<'a, E: std::error::Error + 'static>(error: &'a (dyn std::error::Error + 'static)) -> Option<&'a E> {
     std::iter::successors(Some(error), |error| error.source())
@@ -124,7 +129,7 @@ pub fn why_not(error: &(dyn std::error::Error + 'static)) -> String {
     if let Some(distrust) = distrust(error) {
         return distrust.to_string();
     }
-    if cause::<Unresolved>(error).is_some() {
+    if is_unresolved(error) {
         return "has a name that cannot be resolved".to_owned();
     }
 

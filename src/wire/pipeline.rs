@@ -190,6 +190,9 @@ pub fn decode_answer(answer: v1::Answer, write: bool) -> Result<Response> {
         Some(answer::Answer::Claim(body)) => body.try_into(),
         Some(answer::Answer::Feed(body)) => body.try_into(),
         Some(answer::Answer::Failure(failure)) => Err(error_of_failure(failure, write)),
+        Some(answer::Answer::NeededBytes(_)) => {
+            Err(Error::internal("the node asks for memory, but the call set no limit"))
+        }
         None => Err(Error::internal("the response is empty, or one this client does not know")),
     }
 }

@@ -1,4 +1,8 @@
-//! Nodes restart at new addresses, alone or together, and find each other again.
+//! Nodes restart at new addresses, alone or together, and find each other again. The submodules test clients that reach
+//! a single address, and nodes that answer there before they know their cluster.
+
+mod one_address;
+mod starting;
 
 use std::time::Duration;
 

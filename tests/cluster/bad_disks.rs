@@ -1,6 +1,8 @@
 //! Disks that are full or stalled, flip bits, or lose the end of a log. The node detects and reports the fault, and the
 //! cluster keeps every guarantee.
 
+mod low_space;
+
 use std::fs::OpenOptions;
 use std::io::{Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
@@ -396,11 +398,15 @@ async fn garbage_after_the_end_of_the_log_is_ignored() {
 
 /// A cluster of three nodes. The given `nodes` have small disks. `None` if such disks cannot be mounted.
 async fn on_small_disks(nodes: &[u64]) -> Option<(Cluster, Vec<SmallDisk>)> {
+    start_on_small_disks(Cluster::unstarted(3), nodes).await
+}
+
+/// Like [`on_small_disks`], for a cluster that is not started yet.
+async fn start_on_small_disks(mut cluster: Cluster, nodes: &[u64]) -> Option<(Cluster, Vec<SmallDisk>)> {
     if !rustix::process::geteuid().is_root() {
         println!("skipped: a full disk (mounting a small tmpfs needs root)");
         return None;
     }
-    let mut cluster = Cluster::unstarted(3);
     let disks = nodes.iter().map(|&id| SmallDisk::mount(&cluster.node(id).directory)).collect();
     for id in cluster.ids() {
         cluster.start(id);

@@ -3,7 +3,7 @@
 
 use trivet::wire::proto::v1::WriteResponse;
 
-use crate::harness::{Cluster, Shim, eventually, fresh_id, http, increment, now_ms, put};
+use crate::harness::{Cluster, Shim, eventually, fresh_id, get, http, increment, now_ms, put, reason};
 use crate::load::Load;
 
 const HOURS: i64 = 8;
@@ -58,6 +58,58 @@ async fn a_node_with_a_wrong_clock_transfers_its_leaderships_and_no_call_fails()
     assert!(cluster.trivet(&["get", "t", "kept"]).ok().contains('v'), "a value with a time to live is still there");
     load.assert_flawless(200).await;
     cluster.checksums_equal("t").await;
+}
+
+/// Asserts that a call had no effect, and may be repeated. The node retries it, so the last attempt can meet the deadline.
+fn assert_held_back<T: std::fmt::Debug>(answer: Result<T, tonic::Status>) {
+    let status = answer.expect_err("the time is contested");
+    assert!(["NOT_READY", "DEADLINE_EXCEEDED"].iter().any(|expected| reason(&status) == *expected), "{status:?}");
+}
+
+/// Two of three nodes return, and the clock of one is hours ahead. Node 1 has founded the cluster alone, so its start
+/// options name no other node.
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice partial"]
+async fn nothing_is_written_and_nothing_expires_while_two_started_nodes_disagree_on_the_time() {
+    let mut cluster = Cluster::unstarted(1);
+    let Some(shim) = Shim::of_node(&mut cluster, 1) else { return };
+    cluster.start(1);
+    for id in [2, 3] {
+        cluster.healthy().await;
+        cluster.newcomer(id);
+        cluster.start(id);
+    }
+    cluster.healthy().await;
+    cluster.create_hash_table("t", 1).await;
+    cluster.trivet(&["cluster", "status", "--wait", "60s"]).ok();
+    cluster.trivet(&["put", "t", "session", "v", "--ttl", "1h"]).ok();
+    cluster.checksums_equal("t").await;
+
+    cluster.ids().into_iter().for_each(|id| cluster.kill(id));
+    shim.shift_clock(HOURS);
+    cluster.start(1);
+    cluster.start(2);
+    for leader in [2, 1] {
+        cluster.transfer("t", "other", leader).await;
+        let mut undated = put("t", "k", "v");
+        undated.request = None;
+        let writes = [undated, put("t", "k", "v")].map(|write| {
+            let mut node = cluster.kv(leader);
+            async move { node.put(write).await }
+        });
+        futures::future::join_all(writes).await.into_iter().for_each(assert_held_back);
+    }
+    assert_held_back(cluster.kv(1).get(get("t", "session")).await);
+    let (code, text) = http(cluster.node(2).http, "/readyz").await;
+    assert!(code == 503 && text.contains("so this node writes nothing"), "{code} {text}");
+
+    // The third node decides the dispute, although the clock is still wrong.
+    cluster.start(3);
+    for id in cluster.ids() {
+        let written = eventually("writes work", || async { cluster.kv(id).put(put("t", "k", "v")).await }).await;
+        assert!(ahead_ms(written) < AHEAD_MAX_MS, "node {id} has stamped a version of the future");
+    }
+    assert!(cluster.trivet(&["get", "t", "session"]).ok().contains('v'));
 }
 
 /// A single node has stored timestamps of the future, because its clock was hours ahead.

@@ -4,8 +4,9 @@ use futures::StreamExt;
 use trivet::client::Client;
 use trivet::orders::{Amount, CheckedOut, Checkout, Item, NewOrder, Orders, Submission};
 use trivet::types::{Action, Transaction};
+use trivet::wire::proto::orders::v1::{self as grpc, orders_client::OrdersClient};
 
-use crate::harness::Cluster;
+use crate::harness::{Cluster, eventually};
 use crate::load::connect;
 
 const CALLERS: usize = 16;
@@ -21,12 +22,16 @@ async fn cluster_without_carriers() -> Cluster {
     cluster
 }
 
-async fn restarts(cluster: &Cluster) -> usize {
+async fn sum_of_nodes(cluster: &Cluster, metric: &str) -> usize {
     let mut sum = 0.0;
     for id in cluster.ids() {
-        sum += cluster.metric(id, "trivet_transaction_conflicts_total").await;
+        sum += cluster.metric(id, metric).await;
     }
     sum as usize
+}
+
+async fn restarts(cluster: &Cluster) -> usize {
+    sum_of_nodes(cluster, "trivet_transaction_conflicts_total").await
 }
 
 /// Makes the calls concurrently, and checks how often their transactions have started again.
@@ -110,4 +115,63 @@ async fn checkouts_wait_for_several_hot_products() {
     for product in PRODUCTS {
         assert_eq!(counter(&client, "product_stock", product).await, STOCK - CALLS);
     }
+}
+
+/// Lets this many buyers check out three of the products each, through all nodes in turn. Returns the commands that the
+/// replicas have applied for each checkout.
+async fn commands_per_checkout(cluster: &Cluster, products: &[String], buyers: usize, checkouts: usize) -> usize {
+    const APPLIED: &str = "trivet_shard_commands_applied_total";
+    let nodes = &Vec::from_iter(cluster.ids().into_iter().map(|id| OrdersClient::new(cluster.bare(id))));
+    let before = sum_of_nodes(cluster, APPLIED).await;
+
+    let buy = |number: usize| async move {
+        let id = format!("{buyers}-{number}");
+        let item = |step: usize| grpc::Item {
+            product_id: products[(number / nodes.len() + step) % products.len()].clone(),
+            quantity: 1,
+            ..Default::default()
+        };
+        let order = grpc::CreateOrderRequest {
+            request_id: id.clone(),
+            business_key: id.clone(),
+            user_id: id,
+            amount: "5".into(),
+            items: [0, 1, 2 + number % 4].map(item).into(),
+            ..Default::default()
+        };
+        let request = grpc::CheckoutRequest { order: Some(order), ..Default::default() };
+        let checkout = || async { nodes[number % nodes.len()].clone().checkout(request.clone()).await };
+        eventually("the buyer gets its turn", checkout).await;
+    };
+    futures::stream::iter(0..checkouts).for_each_concurrent(buyers, buy).await;
+
+    (sum_of_nodes(cluster, APPLIED).await - before) / checkouts
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
+async fn a_crowd_on_all_nodes_costs_about_as_many_commands_for_each_checkout_as_a_few_buyers() {
+    const FEW: (usize, usize) = (3, 48);
+    const CROWD: (usize, usize) = (160, 320);
+    const STOCK: usize = 10_000;
+
+    let cluster = cluster_without_carriers().await;
+    cluster.trivet(&["order", "setup", "--shards", "4", "--checkout"]).ok();
+    let stock = connect(&cluster).await.table("product_stock");
+    let products = Vec::from_iter((0..6).map(|number| format!("p{number}")));
+    for product in &products {
+        stock.put(product.clone(), STOCK.to_string()).await.expect("stored");
+    }
+
+    let few = commands_per_checkout(&cluster, &products, FEW.0, FEW.1).await;
+    let crowd = commands_per_checkout(&cluster, &products, CROWD.0, CROWD.1).await;
+    println!("commands for each checkout: {few} with a few buyers, {crowd} with a crowd");
+    assert!(crowd <= 2 * few, "{crowd} commands for each checkout, but {few} with a few buyers");
+
+    let mut sold = 0;
+    for product in products {
+        let row = stock.get(product).await.expect("read").body.expect("a counter");
+        sold += STOCK - String::from_utf8_lossy(&row.value).parse::<usize>().expect("a number");
+    }
+    assert_eq!(sold, 3 * (FEW.1 + CROWD.1));
 }

@@ -92,6 +92,7 @@ mod security;
 mod self_checks;
 mod settings;
 mod shoppers;
+mod sick_nodes;
 mod splits;
 mod spread;
 mod stored_bytes;

@@ -1,5 +1,7 @@
 //! The caches of all shards of a node stay within their shares of `memory_mb`, and evictions change no result.
 
+mod reads;
+
 use futures::{StreamExt, stream};
 use serde_json::json;
 use trivet::wire::proto::v1::WriteRequest;

@@ -5,7 +5,7 @@ use std::time::Duration;
 use trivet::types::{ReadLevel, Reason, ScanBounds, Timestamp};
 use trivet::wire::proto::v1::{ChangesRequest, SnapshotRequest, TransferLeaderRequest};
 
-use crate::harness::{Cluster, Shim, eventually, now_ms, put, refused};
+use crate::harness::{Cluster, Shim, eventually, get, now_ms, put, refused};
 use crate::load::connect;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -167,4 +167,91 @@ async fn a_table_keeps_its_first_versions_although_the_clock_of_its_creator_was_
     eventually("all clocks pass the creation", || async { (now_ms() > created_ms).then_some(()).ok_or("not yet") })
         .await;
     assert_eq!(table.get_with("k", ReadLevel::AsOf(first)).await.unwrap().body.unwrap().value, "first");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice partial"]
+async fn the_history_of_a_name_begins_again_when_it_passes_to_another_table() {
+    let cluster = Cluster::of(1).await;
+    let run = |line: &str| cluster.trivet(&Vec::from_iter(line.split(' ')));
+    let client = connect(&cluster).await;
+
+    for (name, frees_name) in [("a", "rename a a_old"), ("b", "drop b --yes")] {
+        for (table, price) in [(name, 10), ("next", 12)] {
+            cluster.create_hash_table(table, 2).await;
+            run(&format!("put {table} lamp {price}")).ok();
+        }
+        let at = client.snapshot(&[name]).await.unwrap();
+        run(&format!("table {frees_name}")).ok();
+        run(&format!("table rename next {name}")).ok();
+
+        // The version that a response names stays usable, also after a write.
+        let read = cluster.kv(1).get(get(name, "lamp")).await.unwrap().into_inner();
+        let named = read.header.expect("a header").as_of;
+        run(&format!("put {name} lamp 13")).ok();
+        assert_eq!(run(&format!("get {name} lamp --as-of {named}")).ok().trim(), "12");
+        assert!(run(&format!("watch {name} --after {named} --limit 1")).ok().contains("lamp"));
+
+        for (line, reason) in [
+            (format!("get {name} lamp --as-of {at}"), "HISTORY_TRIMMED"),
+            (format!("export {name} --as-of {at}"), "HISTORY_TRIMMED"),
+            (format!("rollback {name} lamp --to {at}"), "HISTORY_TRIMMED"),
+            (format!("watch {name} --after {at} --limit 1"), "CURSOR_TRIMMED"),
+        ] {
+            let said = run(&line).said();
+            assert!(said.contains(reason) && said.contains("another table"), "{line}: {said}");
+        }
+
+        // Under an unused name, the table has its whole history. Under this name, the gap remains.
+        run(&format!("table rename {name} {name}_unused")).ok();
+        assert_eq!(run(&format!("get {name}_unused lamp --as-of {at}")).ok().trim(), "12");
+        run(&format!("table rename {name}_unused {name}")).ok();
+        assert!(run(&format!("get {name} lamp --as-of {at}")).said().contains("HISTORY_TRIMMED"));
+    }
+
+    // A table that gets its own name back keeps its history.
+    let at = client.snapshot(&["a_old"]).await.unwrap();
+    run("table rename a_old aside").ok();
+    run("table rename aside a_old").ok();
+    assert_eq!(run(&format!("get a_old lamp --as-of {at}")).ok().trim(), "10");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice partial"]
+async fn emptied_and_restored_tables_keep_their_first_versions_although_the_catalog_is_ahead() {
+    const AHEAD_MS: u64 = 15_000;
+    let mut cluster = Cluster::of_nodes(1, |_| {});
+    let Some(shim) = Shim::of_node(&mut cluster, 1) else { return };
+    let place = cluster.root().join("place").display().to_string();
+    cluster.start(1);
+    cluster.healthy().await;
+    cluster.create_hash_table("restored", 1).await;
+    cluster.trivet(&["backup", &place]).ok();
+
+    cluster.kill(1);
+    shim.shift_clock_ms(AHEAD_MS as i64);
+    cluster.start(1);
+    cluster.healthy().await;
+    cluster.create_hash_table("emptied", 1).await;
+    let caught_up_ms = now_ms() + AHEAD_MS;
+
+    cluster.kill(1);
+    shim.shift_clock_ms(0);
+    cluster.start(1);
+    cluster.healthy().await;
+    cluster.trivet(&["table", "truncate", "emptied", "--yes"]).ok();
+    cluster.trivet(&["restore", &place, "--replace"]).ok();
+
+    let client = connect(&cluster).await;
+    let mut firsts = Vec::new();
+    for name in ["emptied", "restored"] {
+        firsts.push((name, client.table(name).put("lamp", "10").await.unwrap().body.timestamp));
+    }
+    eventually("the clock catches up", || async { (now_ms() > caught_up_ms).then_some(()).ok_or("not yet") }).await;
+
+    for (name, first) in firsts {
+        client.table(name).put("lamp", "1").await.unwrap();
+        cluster.trivet(&["rollback", name, "lamp", "--to", &first.to_string()]).ok();
+        assert_eq!(cluster.trivet(&["get", name, "lamp"]).ok().trim(), "10");
+    }
 }

@@ -72,6 +72,37 @@ async fn a_repeat_takes_no_effect_in_the_next_table_of_its_name() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice partial"]
+async fn clients_with_slow_clocks_write_on_after_a_busy_table_is_emptied() {
+    let cluster = Cluster::of(1).await;
+    cluster.create_hash_table("t", 2).await;
+    let add = async |id: RequestId| {
+        let mut kv = KvClient::with_interceptor(cluster.bare(1), with_long_deadline);
+        kv.increment(increment("t", &format!("k{}", id.sequence), 1, id)).await
+    };
+    let slow = |client, sequence| RequestId { client, sequence, issued_ms: now_ms() - 60_000 };
+
+    // More requests than the catalog lists one by one.
+    let applied = [slow(100, 1), RequestId { client: 101, sequence: 1, issued_ms: now_ms() }];
+    for id in applied {
+        add(id).await.expect("applied");
+    }
+    join_all((1..=20).map(async |client| {
+        for sequence in 1..=60 {
+            add(RequestId { client, sequence, issued_ms: now_ms() }).await.expect("applied");
+        }
+    }))
+    .await;
+    run(&cluster, "table truncate t --yes").ok();
+
+    add(slow(100, 2)).await.expect("the next write of a slow client");
+    add(slow(102, 1)).await.expect("the first write of a slow client");
+    for id in applied {
+        refused(add(id).await, "REQUEST_EXPIRED");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
 async fn no_call_fails_while_its_table_is_emptied() {
     let cluster = Cluster::with_table(3).await;

@@ -1,13 +1,15 @@
 //! Quotas of stored bytes, against a model that adds up the rows of each table.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
-use trivet::client::Client;
-use trivet::types::{Action, Reason, Transaction};
+use trivet::client::{Caching, Client};
+use trivet::types::{Action, ProblemCode, Reason, Test, Transaction};
 
 use crate::harness::{Cluster, Finished, HEALTHY_WITHIN, eventually, rounds};
+use crate::monitoring::reported;
 use crate::rules::{apply, client};
 
 /// Three rows fit, with their keys.
@@ -37,6 +39,17 @@ async fn wait_for_rows(cluster: &Cluster, rows: usize) {
     }
     // A node activates its rules before it reports its health.
     cluster.healthy().await;
+}
+
+/// Waits until the quota refuses a write to a table.
+async fn wait_for_refusal(client: &Client, table: &str) {
+    eventually("the quota refuses a write", || async {
+        match client.table(table).put("probe", "").await {
+            Err(error) if error.reason == Reason::RefusedByRule => Ok(()),
+            other => Err(format!("{other:?}")),
+        }
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -102,4 +115,154 @@ async fn a_quota_follows_writes_renames_splits_and_crashes() {
             }
         }
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice partial"]
+async fn a_quota_warns_first_and_a_full_one_gets_no_new_queue_or_view_but_serves_cache_misses() {
+    let cluster = Cluster::of(1).await;
+    cluster.create_hash_table("a_one", 1).await;
+    let client = client(&cluster).await;
+    apply(&client, RULE).await;
+    fill(&client, "a_one", &[0, 1, 2]).await.expect("written");
+    let page = reported(&cluster, ProblemCode::QuotaFills).await;
+    assert!(page.contains("trivet_quota_bytes{rule=\"team\"} 35000"), "{page}");
+    assert!(page.contains("trivet_quota_used_bytes{rule=\"team\"} 30"), "{page}");
+
+    // The quota fills between the claim of a key and the write of its value.
+    let cache = client.table("a_one");
+    let caching = || Caching { load_timeout: HEALTHY_WITHIN, ..Caching::new(Duration::from_secs(60)) };
+    let filler = client.clone();
+    let loader = async move {
+        fill(&filler, "a_one", &[3]).await.expect("written");
+        wait_for_refusal(&filler, "a_one").await;
+        std::io::Result::Ok(Some("first".into()))
+    };
+    let loaded = cache.get_or_load("k", caching(), loader).await.expect("loaded");
+    assert_eq!(loaded.value, Some("first".into()));
+    assert_eq!(cache.get("k").await.expect("read").body, None, "no claim makes other clients wait");
+
+    let loader = || async { std::io::Result::Ok(Some("second".into())) };
+    assert_eq!(cache.get_or_load("k", caching(), loader()).await.expect("loaded").value, Some("second".into()));
+    reported(&cluster, ProblemCode::QuotaFull).await;
+    assert!(run(&cluster, "cluster status").ok().contains("the rule 'team'"));
+
+    let view = cluster.root().join("view.toml");
+    let definition = "name = 'a_copy'\nkind = 'rekeyed'\n[[sources]]\ntable = 'a_one'\npartition_by = 'user'";
+    std::fs::write(&view, definition).expect("written");
+    for line in ["queue put a_new first hello".to_owned(), format!("view create {}", view.display())] {
+        let refused = run(&cluster, &line);
+        assert!(refused.code == 7 && refused.said().contains("raise its `quota`"), "{line}: {refused:?}");
+    }
+    for table in ["queue.a_new", "a_copy"] {
+        assert_eq!(client.admin().table(table).await.map(drop).map_err(|it| it.reason), Err(Reason::UnknownTable));
+    }
+
+    // The refusal of another rule stays an error.
+    cluster.create_hash_table("frozen", 1).await;
+    apply(&client, "freeze = { match = { table = 'frozen', verb = 'write' }, refuse = true }").await;
+    wait_for_refusal(&client, "frozen").await;
+    client.table("frozen").get_or_load("k", caching(), loader()).await.expect_err("refused");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice partial"]
+async fn above_a_quota_orders_are_paid_refunded_cancelled_timed_out_and_archived() {
+    let cluster = Cluster::of(1).await;
+    let client = client(&cluster).await;
+    run(&cluster, "order setup --checkout --deadline 60s").ok();
+    run(&cluster, "incr product_stock tea 3").ok();
+    let checkout = |rest: &str| run(&cluster, &format!("order checkout --user ana --amount 5 --item tea --key {rest}"));
+    let [paid, cancelled, unpaid] =
+        ["a", "b", "c --pay-within 1s"].map(|rest| checkout(rest).ok().split(' ').nth(1).expect("an id").to_owned());
+
+    apply(&client, "shop = { match = { table = '*' }, quota = '1kB' }").await;
+    wait_for_refusal(&client, "product_base").await;
+    assert_eq!(checkout("d").code, 7);
+
+    for line in [
+        format!("transition {paid} paid --who till"),
+        format!("update {paid} --refund 1 --who till"),
+        format!("transition {cancelled} cancelled --who ana"),
+    ] {
+        run(&cluster, &format!("order {line}")).ok();
+    }
+    eventually("the timeout cancels the unpaid order", || async {
+        run(&cluster, "order expire --once").ok();
+        Some(run(&cluster, &format!("order get {unpaid}")).ok()).filter(|order| order.contains("cancelled")).ok_or(())
+    })
+    .await;
+    assert_eq!(run(&cluster, "get product_stock tea").ok().trim(), "2");
+
+    run(&cluster, "order archive --older-than 0s").ok();
+    for id in [cancelled, unpaid] {
+        assert!(client.table("orders_archive").get(id).await.expect("read").body.is_some());
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice partial"]
+async fn writes_in_the_form_of_begun_work_cannot_grow_a_table_without_bound() {
+    let cluster = Cluster::of(1).await;
+    let client = client(&cluster).await;
+    cluster.create_hash_table("queue.a_mail", 1).await;
+    let anchor = client.table("queue.a_mail").put("anchor", vec![b'x'; 40_000]).await.expect("written").body;
+    apply(&client, RULE).await;
+    wait_for_refusal(&client, "queue.a_mail").await;
+
+    let disguised = |key: u32| {
+        let put = Action::Put { value: vec![b'x'; 300_000].into(), ttl_ms: None };
+        let transaction = Transaction::default().when("queue.a_mail", "anchor", Test::Version(anchor.timestamp));
+        client.commit(transaction.then("queue.a_mail", key.to_string(), put))
+    };
+    for key in 0..4 {
+        assert!(disguised(key).await.expect("within the allowance").body.applied);
+    }
+    eventually("the allowance is spent", || async {
+        disguised(0).await.err().filter(|error| error.is_over_quota()).ok_or("admitted")
+    })
+    .await;
+
+    client.table("queue.a_mail").delete("1").await.expect("deleted");
+    eventually("a deletion renews the allowance", || disguised(0)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice partial"]
+async fn a_quota_of_history_stops_rewrites_until_the_history_is_shortened() {
+    let cluster = Cluster::of(1).await;
+    let client = client(&cluster).await;
+    run(&cluster, "table create a_feed --hash --history 30d").ok();
+    apply(&client, RULE).await;
+    apply(&client, "old = { match = { table = 'a_*' }, history_quota = '50kB' }").await;
+    for _ in 0..6 {
+        fill(&client, "a_feed", &[0]).await.expect("written");
+    }
+
+    wait_for_refusal(&client, "a_feed").await;
+    wait_for_rows(&cluster, 1).await;
+    let refused = run(&cluster, "put a_feed 0 new");
+    assert!(refused.code == 7 && refused.said().contains("raise its `history_quota`"), "{refused:?}");
+    assert!(run(&cluster, "rule list").ok().contains("history quota: 4"));
+
+    run(&cluster, "table alter a_feed --history 1s").ok();
+    eventually("the table accepts writes again", || fill(&client, "a_feed", &[0])).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice partial"]
+async fn the_table_that_a_restore_has_replaced_does_not_fill_the_quota() {
+    let cluster = Cluster::of(1).await;
+    cluster.create_hash_table("a_one", 1).await;
+    let client = client(&cluster).await;
+    fill(&client, "a_one", &[0, 1]).await.expect("written");
+    apply(&client, RULE).await;
+    wait_for_rows(&cluster, 2).await;
+
+    let place = cluster.root().join("backups");
+    run(&cluster, &format!("backup {}", place.display())).ok();
+    run(&cluster, &format!("restore {} --replace", place.display())).ok();
+    fill(&client, "a_one", &[2]).await.expect("written");
+    wait_for_rows(&cluster, 3).await;
+    run(&cluster, "put a_one k v").ok();
 }

@@ -37,6 +37,13 @@ pub struct Restored {
     pub notes: Vec<String>,
 }
 
+impl Restored {
+    /// The result before the first row is written.
+    pub(super) fn of(plan: &RestorePlan<'_>) -> Restored {
+        Restored { failed_views: plan.failed_views.clone(), notes: plan.notes.clone(), ..Restored::default() }
+    }
+}
+
 impl Restore<'_> {
     /// Executes a plan that [`Self::prepare`] has returned.
     pub fn apply<'a>(&'a self, plan: &'a RestorePlan<'_>) -> BoxFuture<'a, Result<Restored>> {
@@ -46,8 +53,7 @@ impl Restore<'_> {
     async fn fill_and_publish(&self, plan: &RestorePlan<'_>) -> Result<Restored> {
         self.require_approval(plan).await?;
 
-        let mut restored =
-            Restored { failed_views: plan.failed_views.clone(), notes: plan.notes.clone(), ..Restored::default() };
+        let mut restored = Restored::of(plan);
 
         // Programs may be reading the former views, so those serve until the new ones are built. Without former views,
         // the tables need not wait.
@@ -66,6 +72,7 @@ impl Restore<'_> {
                 ));
             }
 
+            self.hold_present_timeouts(plan).await?;
             self.meter.set("restoring rules and users".to_owned());
             plan.extras.apply(self.client).await?;
             self.publish(plan, &ids).await
@@ -146,7 +153,7 @@ impl Restore<'_> {
     }
 
     /// Gives the staging tables and views their names, and the former ones other names.
-    async fn publish(&self, plan: &RestorePlan<'_>, ids: &StagingIds<'_>) -> Result<()> {
+    pub(super) async fn publish(&self, plan: &RestorePlan<'_>, ids: &StagingIds<'_>) -> Result<()> {
         assert!(plan.names().all(|names| ids.contains_key(names.staging.as_str())), "all tables and views exist");
 
         let renamings = plan.renamings(|names| ids[names.staging.as_str()]);
@@ -172,7 +179,11 @@ impl Restore<'_> {
     }
 
     /// Waits until each view is ready or has stopped. Returns a sentence for each one that has stopped.
-    async fn wait_for_views(&self, plan: &RestorePlan<'_>, current: impl Fn(&Names) -> &String) -> Result<Vec<String>> {
+    pub(super) async fn wait_for_views(
+        &self,
+        plan: &RestorePlan<'_>,
+        current: impl Fn(&Names) -> &String,
+    ) -> Result<Vec<String>> {
         let mut stopped = Vec::new();
         for (at, view) in plan.views.iter().enumerate() {
             self.meter.set(format!("building {}: view {} of {}", view.names.name, at + 1, plan.views.len()));

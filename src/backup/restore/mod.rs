@@ -16,6 +16,7 @@
 //! | `rows` | reads the rows of a table from a chain of backups, writes them, and compares them |
 //! | `extras` | restores rules and users |
 //! | `rules` | decides in which state rules are restored |
+//! | `timeouts` | holds the timeouts of checkouts |
 //! | `apply` | executes a plan |
 
 mod access;
@@ -31,6 +32,7 @@ mod rules;
 mod state;
 #[cfg(test)]
 mod tests;
+mod timeouts;
 
 use futures::future::BoxFuture;
 use trivet_base::runtime::Clock;
@@ -150,6 +152,8 @@ impl Restore<'_> {
         }
 
         self.check(&mut plan, request).await?;
+        let note = self.timeouts_note(&plan, &state).await?;
+        plan.notes.extend(note);
         Ok(plan)
     }
 
@@ -162,18 +166,22 @@ impl Restore<'_> {
 
     /// Restores the newest backup into an empty cluster, and compares all rows and rules with the backup.
     pub async fn drill(&self, backups: &Backups) -> Result<Restored> {
-        let mut plan = self.prepare(backups, &RestoreRequest::default()).await?;
-        // A rule could refuse the reads of the comparison, so the rules come last.
-        let extras = std::mem::take(&mut plan.extras);
-        let restored = self.apply(&plan).await?;
-        for table in &plan.tables {
-            self.compare(table).await?;
-        }
+        let plan = self.prepare(backups, &RestoreRequest::default()).await?;
+        let mut restored = Restored::of(&plan);
+        let ids = Box::pin(self.fill(&plan, &mut restored)).await?;
 
-        extras.apply(self.client).await?;
+        // The nodes write to some tables by themselves, but only under their real names.
+        for table in &plan.tables {
+            self.compare(table, &table.names.staging).await?;
+        }
+        self.publish(&plan, &ids).await?;
+        restored.failed_views.extend(self.wait_for_views(&plan, |names| &names.name).await?);
+
+        // A rule could refuse the calls above, so the rules come last.
+        plan.extras.apply(self.client).await?;
         let found = super::extras::rules_of(self.client).await?;
         let now_ms = Clock::system().wall_ms();
-        if rules::as_decided(found, now_ms)? != rules::as_decided(extras.rules, now_ms)? {
+        if rules::as_decided(found, now_ms)? != rules::as_decided(plan.extras.rules.clone(), now_ms)? {
             return Err(BackupError::new(Cause::Damaged, "the rules differ after the restore"));
         }
         Ok(restored)

@@ -16,7 +16,7 @@ use trivet_client::bulk::{EXPIRY_ERROR_MS_MAX, RowWriter};
 
 use super::check::KEY_SHOWN_MAX;
 use super::plan::PlannedTable;
-use super::{Restore, Restored};
+use super::{Restore, Restored, timeouts};
 use crate::error::{BackupError, Cause, Result};
 use crate::manifest::{Backup, FileEntry};
 
@@ -80,6 +80,9 @@ impl<'a> ChainReader<'a> {
             };
             is_newest && row.value.is_some()
         });
+        if timeouts::has_timeouts(self.table) {
+            rows.iter_mut().for_each(timeouts::hold);
+        }
         Ok(Some(rows))
     }
 
@@ -108,7 +111,9 @@ impl Restore<'_> {
             let Some(last) = (0..file.len()).max_by_key(|&at| file[at].expires_ms.unwrap_or(u64::MAX)) else {
                 continue;
             };
-            if table.names.begun.is_some() && target.get(file[last].key.clone()).await?.body.is_some() {
+            // Rows of two files can hold the same timeout, so such a row shows nothing.
+            let may_be_done = table.names.begun.is_some() && !timeouts::has_timeouts(table);
+            if may_be_done && target.get(file[last].key.clone()).await?.body.is_some() {
                 restored.rows += file.len() as u64;
                 continue;
             }
@@ -131,12 +136,12 @@ impl Restore<'_> {
         Ok(())
     }
 
-    /// Compares a restored table with the backup: keys, values and expiry times.
-    pub(super) async fn compare(&self, table: &PlannedTable<'_>) -> Result<()> {
+    /// Compares a restored table with the backup: keys, values and expiry times. `current` is its name now.
+    pub(super) async fn compare(&self, table: &PlannedTable<'_>, current: &str) -> Result<()> {
         let name = table.names.name.as_str();
         let differs =
             |how: String| BackupError::new(Cause::Damaged, format!("{name} differs after the restore: {how}"));
-        let target = self.client.table(name).within(CALL_TIMEOUT);
+        let target = self.client.table(current).within(CALL_TIMEOUT);
         let clock = Clock::system();
 
         let mut rows = ChainReader::read_changes(self, table).await?;

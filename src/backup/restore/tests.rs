@@ -284,7 +284,7 @@ async fn the_drill_counts_and_compares_rows_with_a_time_to_live_and_restores_rul
     assert_eq!(rules_of(&setup.client).await.expect("listed"), rules);
 
     let plan = setup.job().prepare(&backups, &request).await.expect("planned");
-    let difference = async || setup.job().compare(&plan.tables[0]).await.err().map(|error| error.to_string());
+    let difference = async || setup.job().compare(&plan.tables[0], "u").await.err().map(|error| error.to_string());
     let differs = async |words: &str| assert!(difference().await.is_some_and(|said| said.contains(words)), "{words}");
     let table = setup.client.table("u");
     assert_eq!(difference().await, None);

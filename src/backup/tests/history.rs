@@ -68,6 +68,29 @@ fn copied(at: u64) -> u64 {
 }
 
 #[test]
+fn the_backup_of_a_lagging_mirror_comes_before_newer_data_and_each_cluster_keeps_its_order() {
+    // The cluster, the time of the data, and whether it was a mirror. The second backup of east has emptied a table.
+    let history = [("west", 10, true), ("east", 20, false), ("east", 5, false), ("west", 10, true), ("west", 12, true)];
+    let mut taken: Vec<Backup> = Vec::new();
+    let mut take = |(cluster, second, of_mirror): (&str, u64, bool)| {
+        let data_ms = START_MS + 1_000 * second;
+        let now_ms = START_MS + 1_000 * (30 + taken.len() as u64);
+        let mut backup = numbered(&loaded(&taken, original), data_ms, now_ms, Vec::new());
+        backup.manifest.cluster = cluster.to_owned();
+        backup.manifest.of_mirror = of_mirror;
+        if of_mirror {
+            backup.manifest.time = show_time_ms(data_ms);
+        }
+        taken.push(backup);
+        Vec::from_iter(loaded(&taken, original).iter().map(|backup| backup.manifest.sequence))
+    };
+
+    assert_eq!(history.map(&mut take)[4], [1, 4, 5, 2, 3]);
+    assert_eq!(take(("west", 34, true)), [1, 4, 5, 2, 3, 6], "the mirror has caught up");
+    assert_eq!(take(("west", 12, false)).last(), Some(&7), "a promoted mirror is the primary");
+}
+
+#[test]
 fn backups_without_numbers_are_ordered_by_what_is_known() {
     let first = unnumbered(START_MS, "", vec![table("t", 1, None, true)]);
     let truncated = unnumbered(0, "", vec![table("t", 2, None, false)]);

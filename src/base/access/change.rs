@@ -38,7 +38,7 @@ pub enum PolicyChange {
     DropUser(String),
     /// Creates the token of a program.
     CreateToken(String, Token),
-    /// Removes a token.
+    /// Removes a token with its old secrets.
     RevokeToken(String),
     /// Creates the token of a login.
     Login {
@@ -125,12 +125,12 @@ impl Policy {
 
             PolicyChange::CreateToken(name, token) => {
                 self.check_roles(&token.roles)?;
-                let of_programs = self.tokens.values().filter(|token| token.user.is_none()).count();
-                create_entry(&mut next.tokens, of_programs, "token", &name, token)?;
+                create_entry(&mut next.tokens, self.program_tokens().count(), "token", &name, token)?;
             }
             PolicyChange::RevokeToken(name) => {
                 existing(&mut next.tokens, "token", &name)?;
                 next.tokens.remove(&name);
+                next.remove_old_secrets(&name);
             }
 
             // The repeat of a login whose answer was lost.
@@ -259,7 +259,10 @@ fn create_entry<T: PartialEq>(
     check_name(name)?;
     match all.get(name) {
         Some(existing) if *existing == new => Ok(()),
-        Some(_) => Err(Error::new(Reason::KeyTaken, format!("the {kind} {name} exists: choose another name"))),
+        Some(_) => {
+            let other_way = if kind == "token" { ", or give it a new secret with `trivet token renew`" } else { "" };
+            Err(Error::new(Reason::KeyTaken, format!("the {kind} {name} exists: choose another name{other_way}")))
+        }
         None if count >= ENTRIES_MAX => {
             Err(Error::invalid(format!("there can be at most {ENTRIES_MAX} {kind}s: remove some first")))
         }
@@ -274,7 +277,7 @@ fn existing<'a, T>(all: &'a mut BTreeMap<String, T>, kind: &str, name: &str) -> 
     all.get_mut(name).ok_or_else(|| unknown(kind, name))
 }
 
-fn unknown(kind: &str, name: &str) -> Error {
+pub(super) fn unknown(kind: &str, name: &str) -> Error {
     let name: String = name.escape_default().take(2 * NAME_BYTES_MAX).collect();
     Error::new(Reason::UnknownDocument, format!("there is no {kind} '{name}'; `trivet {kind} list` shows them"))
 }

@@ -12,6 +12,7 @@ mod grant;
 mod plan;
 mod policy;
 mod principal;
+mod renewal;
 #[cfg(test)]
 mod tests;
 
@@ -20,3 +21,4 @@ pub use grant::{Grant, Right, built_in_roles, matches};
 pub use plan::{Approvals, Plan, PlanProgress, PlanStep, Proposer};
 pub use policy::{Credential, Policy, Role, Settings, Token, User};
 pub use principal::{Keys, Need, Principal};
+pub use renewal::Renewal;

@@ -15,7 +15,7 @@ pub struct Policy {
     pub roles: BTreeMap<String, Role>,
     /// The people who log in, and the programs with a client certificate.
     pub users: BTreeMap<String, User>,
-    /// The tokens of programs and of logins.
+    /// The tokens of programs and of logins, and the old secrets of renewed tokens.
     pub tokens: BTreeMap<String, Token>,
 }
 

@@ -70,14 +70,22 @@ impl Policy {
             Credential::Certificate(name) => user(name)?,
             Credential::Token { name, hash } => {
                 // The time of this comparison reveals only a part of a hash, which does not help to guess the token.
-                let token = self.tokens.get(name).filter(|token| token.hash == *hash).ok_or_else(|| {
+                let newest = self.tokens.get(name).filter(|token| token.hash == *hash);
+                let old = || self.old_secrets(name).map(|(_, old)| old).find(|old| old.hash == *hash);
+                let token = newest.or_else(old).ok_or_else(|| {
                     refused("the token is wrong or was revoked: log in again, or ask for a new token".into())
                 })?;
                 match (&token.user, token.has_expired(now_ms)) {
                     (Some(name), true) => {
                         return Err(refused(format!("the login has expired: run `trivet login {name}`")));
                     }
-                    (None, true) => return Err(refused(format!("the token {name} has expired: ask for a new token"))),
+                    (None, true) if newest.is_none() => {
+                        return Err(refused(format!("the token {name} was renewed: use its new secret")));
+                    }
+                    (None, true) => {
+                        let text = format!("the token {name} has expired: ask for `trivet token renew {name}`");
+                        return Err(refused(text));
+                    }
                     (Some(name), false) => user(name)?,
                     (None, false) => (name, &token.roles),
                 }

@@ -1,6 +1,7 @@
 //! Tests of decisions and changes.
 
 use super::change::LOGINS_MAX;
+use super::renewal::OLD_SECRETS_MAX;
 use super::*;
 use crate::types::{Reason, Result};
 
@@ -148,4 +149,74 @@ fn misleading_grants_and_hostile_names_are_refused() {
             "{change:?}"
         );
     }
+}
+
+fn secret(hash: &str, expires_ms: Option<u64>) -> Token {
+    Token { hash: hash.into(), roles: vec!["shop".into()], user: None, created_ms: 0, expires_ms }
+}
+
+fn renewal(name: &str, hash: &str, overlap_ms: u64) -> Renewal {
+    Renewal { name: name.into(), secret: Token { roles: Vec::new(), ..secret(hash, None) }, overlap_ms }
+}
+
+#[test]
+fn the_secrets_of_renewed_tokens_are_valid_as_in_a_naive_model() {
+    for seed in 0..40_u64 {
+        let mut state = seed;
+        let mut draw = |below: u64| {
+            state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+            (state >> 33) % below
+        };
+
+        let mut policy = shop();
+        // Each secret that was ever issued: its token, its hash, and the end of its validity.
+        let mut issued: Vec<(&str, String, u64)> = Vec::new();
+        for now_ms in 0..60 {
+            let name = ["ana", "ana2"][draw(2) as usize];
+            let hash = format!("secret {now_ms}");
+            let mut end_all = |end_ms: u64| {
+                issued.iter_mut().filter(|secret| secret.0 == name).for_each(|secret| secret.2 = secret.2.min(end_ms));
+            };
+
+            if !policy.tokens.contains_key(name) {
+                let end_ms = now_ms + draw(12);
+                let creation = PolicyChange::CreateToken(name.into(), secret(&hash, Some(end_ms)));
+                policy = policy.changed(creation, now_ms).expect("created");
+                issued.push((name, hash, end_ms));
+            } else if draw(6) == 0 {
+                policy = policy.changed(PolicyChange::RevokeToken(name.into()), now_ms).expect("revoked");
+                end_all(now_ms);
+            } else {
+                let renewal = renewal(name, &hash, draw(8));
+                policy = policy.renewed(&renewal, now_ms).expect("renewed");
+                assert_eq!(policy.renewed(&renewal, now_ms + 1).as_ref(), Ok(&policy), "a repeat");
+                end_all(now_ms + renewal.overlap_ms);
+                issued.push((name, hash, u64::MAX));
+            }
+
+            for (name, hash, end_ms) in &issued {
+                let credential = Credential::Token { name: (*name).into(), hash: hash.clone() };
+                let caller = policy.identify(&credential, now_ms).map(|it| (it.qualified_name(), it.roles.to_vec()));
+                let expected = (now_ms < *end_ms).then(|| (format!("token:{name}"), vec!["shop".to_owned()]));
+                assert_eq!(caller.ok(), expected, "seed {seed}: {hash} at {now_ms}");
+            }
+            assert!(policy.program_tokens().all(|(name, _)| check_name(name).is_ok()));
+        }
+    }
+}
+
+#[test]
+fn only_tokens_of_programs_are_renewed_and_their_old_secrets_are_bounded() {
+    let created = PolicyChange::CreateToken("till".into(), secret("first", None));
+    let mut policy = login(&shop(), 7, None).and_then(|policy| policy.changed(created, 0)).expect("valid");
+    for number in 0..OLD_SECRETS_MAX {
+        policy = policy.renewed(&renewal("till", &number.to_string(), 10), 0).expect("renewed");
+    }
+
+    let reason = |name| policy.renewed(&renewal(name, "next", 10), 0).expect_err("refused").reason;
+    assert_eq!(["till", "till~old1", "ana~7"].map(reason), [Reason::InvalidRequest; 3]);
+    assert_eq!(reason("ana"), Reason::UnknownDocument);
+
+    let without_overlap = policy.renewed(&renewal("till", "next", 0), 0).expect("a leak can always be ended");
+    assert_eq!(Vec::from_iter(without_overlap.tokens.keys()), ["ana~7", "till"]);
 }

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::rows::{
-    BalancingRow, ClusterRow, Counter, HistoryRow, HoldRow, LeftRow, LevelRow, LocalityRow, NodeRow, RecoveryRow,
-    RowKey, corrupt, decode_row,
+    BalancingRow, ClusterRow, Counter, HistoryRow, HoldRow, LeftRow, LevelRow, LocalityRow, NameHistoryRow, NodeRow,
+    RecoveryRow, RowKey, corrupt, decode_row,
 };
 use super::zones::ZonesRow;
 use crate::access::{Approvals, Policy};
@@ -44,6 +44,7 @@ pub struct Directory {
     localities: BTreeMap<TableId, VersionedRow<LocalityRow>>,
     fences: BTreeMap<TableId, Timestamp>,
     former_requests: BTreeMap<String, VersionedRow<Arc<SeenRequests>>>,
+    name_histories: BTreeMap<String, VersionedRow<NameHistoryRow>>,
     shards: BTreeMap<ShardId, VersionedRow<Arc<ShardDescriptor>>>,
     counters: BTreeMap<Counter, VersionedRow<u64>>,
     /// Derived from the rows above: the tables that serve requests.
@@ -277,6 +278,25 @@ impl Directory {
         self.histories.get(&table).filter(|stored| stored.row.replaces).map(|stored| stored.version)
     }
 
+    /// The version before which a name stood for another table than it does now. `None` if the catalog knows no such
+    /// version, apart from the table's creation.
+    #[doc(hidden)]
+    pub fn named_since(&self, name: &str) -> Option<Timestamp> {
+        let NameHistoryRow { table, since } = self.name_history(name)?;
+        (self.named(name) == Some(table) && since != Timestamp::ZERO).then_some(since)
+    }
+
+    pub(super) fn name_history(&self, name: &str) -> Option<NameHistoryRow> {
+        self.name_histories.get(name).map(|stored| stored.row)
+    }
+
+    /// The names whose recorded table has given them up before this time.
+    #[doc(hidden)]
+    pub fn names_released_before(&self, time_ms: u64) -> impl Iterator<Item = &str> {
+        let older = self.name_histories.iter().filter(move |(_, stored)| stored.version.millis() < time_ms);
+        older.filter(move |(name, stored)| self.named(name) != Some(stored.row.table)).map(|(name, _)| name.as_str())
+    }
+
     /// The family and the owner of a table. `None` if it has never had either.
     #[doc(hidden)]
     pub fn locality(&self, table: TableId) -> Option<&LocalityRow> {
@@ -452,6 +472,7 @@ impl Directory {
             RowKey::TableName(name) => self.names.get(name).map(|stored| stored.version),
             RowKey::Fence(id) => self.fences.get(id).copied(),
             RowKey::FormerRequests(name) => self.former_requests.get(name).map(|stored| stored.version),
+            RowKey::NameHistory(name) => self.name_histories.get(name).map(|stored| stored.version),
             RowKey::History(id) => self.histories.get(id).map(|stored| stored.version),
             RowKey::Locality(id) => self.localities.get(id).map(|stored| stored.version),
             RowKey::Shard(_, id) => self.shards.get(id).map(|stored| stored.version),
@@ -519,6 +540,7 @@ impl Directory {
                 let row = read(key, version, value)?.map(|stored| VersionedRow { version, row: Arc::new(stored.row) });
                 replace(&mut self.former_requests, name.clone(), row);
             }
+            RowKey::NameHistory(name) => replace(&mut self.name_histories, name.clone(), read(key, version, value)?),
             RowKey::History(id) => replace(&mut self.histories, *id, read(key, version, value)?),
             RowKey::Locality(id) => replace(&mut self.localities, *id, read(key, version, value)?),
             RowKey::Shard(table, id) => {

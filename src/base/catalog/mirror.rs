@@ -101,8 +101,7 @@ impl Directory {
     fn access_checksums(&self) -> BTreeMap<String, u32> {
         let policy = self.policy();
         let users: Vec<_> = policy.users.iter().map(|(name, user)| (name, &user.roles)).collect();
-        let programs = policy.tokens.iter().filter(|(_, token)| token.user.is_none());
-        let tokens: Vec<_> = programs.map(|(name, token)| (name, &token.roles)).collect();
+        let tokens: Vec<_> = policy.program_tokens().map(|(name, token)| (name, &token.roles)).collect();
 
         let lists = [("role", json!(policy.roles)), ("user", json!(users)), ("token", json!(tokens))];
         lists.map(|(kind, list)| (kind.to_owned(), crc32fast::hash(list.to_string().as_bytes()))).into()

@@ -13,6 +13,7 @@
 //! table_name/{name}                  table id         names of tables that serve requests
 //! fence/{id:010}                     name             a table that is about to give up its name
 //! former_requests/{name}             SeenRequests     the request ids that the former tables of a name have seen
+//! name_history/{name}                NameHistoryRow   the last table that had a name, and since when
 //! shard/{table:010}/{id:020}         ShardDescriptor  one shard or carrier: range, epoch, desired replicas
 //! counter/{table|shard|replica}      number           the next free id of its kind; never decreases
 //! balancing                          BalancingRow     whether automatic balancing is paused

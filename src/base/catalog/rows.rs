@@ -55,6 +55,8 @@ pub enum RowKey {
     FormerRequests(String),
     /// The family and the owner of a table.
     Locality(TableId),
+    /// The last table that had a name, and since when.
+    NameHistory(String),
 }
 
 /// Kinds of ids that the catalog allocates. No id is allocated twice.
@@ -104,6 +106,7 @@ impl RowKey {
             RowKey::TableName(name) => format!("table_name/{name}"),
             RowKey::Fence(id) => format!("fence/{:010}", id.0),
             RowKey::FormerRequests(name) => format!("former_requests/{name}"),
+            RowKey::NameHistory(name) => format!("name_history/{name}"),
             RowKey::History(id) => format!("history/{:010}", id.0),
             RowKey::Locality(id) => format!("locality/{:010}", id.0),
             RowKey::Shard(table, id) => format!("shard/{:010}/{:020}", table.0, id.0),
@@ -146,6 +149,7 @@ impl RowKey {
             "table_name" => Some(RowKey::TableName(rest.to_owned())),
             "fence" => rest.parse().ok().map(|id| RowKey::Fence(TableId(id))),
             "former_requests" => Some(RowKey::FormerRequests(rest.to_owned())),
+            "name_history" => Some(RowKey::NameHistory(rest.to_owned())),
             "history" => rest.parse().ok().map(|id| RowKey::History(TableId(id))),
             "locality" => rest.parse().ok().map(|id| RowKey::Locality(TableId(id))),
             "shard" => rest.split_once('/').and_then(|(table, shard)| {
@@ -273,9 +277,19 @@ impl LevelRow {
 pub struct HistoryRow {
     /// When the table was created. All its versions are later.
     pub created: Timestamp,
-    /// Whether the table has taken the place of another one: it was truncated, restored or rebuilt.
+    /// Whether the table has taken the place of another one at the version of this row: it was restored or rebuilt, or
+    /// truncated at a moment that `created` does not tell.
     #[serde(default)]
     pub replaces: bool,
+}
+
+/// The last table that has taken or given up a name behind a fence.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub(super) struct NameHistoryRow {
+    /// The table.
+    pub table: TableId,
+    /// Before this version, the name stood for another table. Zero if the table's whole history counts for the name.
+    pub since: Timestamp,
 }
 
 /// The family and the owner of a hash table. The row stays until the table is dropped, also without either: a shard of
@@ -454,6 +468,7 @@ mod tests {
             (RowKey::WriteFloor, "write_floor"),
             (RowKey::Fence(TableId(7)), "fence/0000000007"),
             (RowKey::FormerRequests("a".into()), "former_requests/a"),
+            (RowKey::NameHistory("a".into()), "name_history/a"),
             (RowKey::Recovery, "recovery"),
             (RowKey::Level, "level"),
             (RowKey::Hold("s3://a/b".into()), "hold/s3://a/b"),

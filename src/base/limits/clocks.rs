@@ -11,9 +11,12 @@
 //! - If the machine clocks of most members agree on a time that differs from this node's time, these clocks were all
 //!   set to that time, rightly or wrongly. The node adopts the new time after [`NEW_TIME_AFTER`].
 //!
-//! Without a majority, the node's time stays as it is.
+//! Without a majority, a node that has a confirmed time keeps it. A node that has just started has none. It follows
+//! most of the members that answer. If they do not agree either, its time is *contested*, and it writes nothing.
 
 use std::time::{Duration, Instant};
+
+use crate::types::TimeTrust;
 
 /// Clocks agree if they differ by at most this many milliseconds. Synchronized clocks differ by far less. A difference
 /// of this size hardly matters for a time to live or a history window.
@@ -52,6 +55,8 @@ pub struct Judgement {
 pub struct ClockJudge {
     confirmed: bool,
     disputed_since: Option<Instant>,
+    /// Whether most clocks agreed in the last comparison that another member answered. It matters until `confirmed`.
+    answers_agreed: Option<bool>,
 }
 
 /// Whether two clocks agree. Both are given in milliseconds ahead of the same steady clock.
@@ -91,6 +96,16 @@ impl ClockJudge {
         self.confirmed
     }
 
+    /// How far this node may rely on its time.
+    #[doc(hidden)]
+    pub fn trust(&self) -> TimeTrust {
+        match (self.confirmed, self.answers_agreed) {
+            (true, _) | (false, Some(true)) => TimeTrust::Trusted,
+            (false, Some(false)) => TimeTrust::Contested,
+            (false, None) => TimeTrust::Unchecked,
+        }
+    }
+
     /// Compares the clocks of the members and decides what this node's time is from now on.
     ///
     /// `machine` is this machine's wall clock, and `kept` is this node's time, both in milliseconds ahead of the steady
@@ -104,7 +119,8 @@ impl ClockJudge {
         now: impl Into<Instant>,
     ) -> Judgement {
         let now = now.into();
-        let agreed = majority(others.iter().map(|clocks| clocks.machine).chain([machine]), members);
+        let machines = others.iter().map(|clocks| clocks.machine).chain([machine]);
+        let agreed = majority(machines.clone(), members);
         // If this machine's clock is close to the right time, use this clock.
         let followed = |right: i64| if machine.abs_diff(right) <= CLOCK_NOTED_MS { machine } else { right };
         let confirmed = others.iter().filter_map(|clocks| clocks.kept);
@@ -114,7 +130,13 @@ impl ClockJudge {
             // these times decides. The machine clocks count only if there is no such majority.
             let right = majority(confirmed.clone(), confirmed.count()).or(agreed);
             self.confirmed = right.is_some();
-            return Judgement { kept: followed(right.unwrap_or(kept)), agreed, disputed: false };
+
+            // The voters of a shard can be a minority of the members, and must work if their clocks agree.
+            let likely = majority(machines, others.len() + 1).filter(|_| !others.is_empty());
+            if !others.is_empty() {
+                self.answers_agreed = Some(likely.is_some());
+            }
+            return Judgement { kept: followed(right.or(likely).unwrap_or(kept)), agreed, disputed: false };
         }
 
         let others_keep = majority(confirmed.chain([kept]), members).filter(|&right| !clocks_agree(right, kept));
@@ -153,7 +175,7 @@ mod tests {
     /// the node was just started.
     #[allow(clippy::disallowed_methods, reason = "any start time will do")]
     fn judge(confirmed: bool, mine: (i64, i64), others: &[Clocks], members: usize) -> Judgement {
-        ClockJudge { confirmed, disputed_since: None }.judge(mine, others, members, Instant::now())
+        ClockJudge { confirmed, ..ClockJudge::default() }.judge(mine, others, members, Instant::now())
     }
 
     #[test]
@@ -190,6 +212,27 @@ mod tests {
     }
 
     #[test]
+    #[allow(clippy::disallowed_methods, reason = "any start time will do")]
+    fn a_started_node_trusts_its_time_only_if_most_answers_agree() {
+        use TimeTrust::{Contested, Trusted, Unchecked};
+        let after = |comparisons: &[&[Clocks]], members: usize| {
+            let mut judge = ClockJudge::default();
+            let compare = |kept, others: &&[Clocks]| judge.judge((HOURS, kept), others, members, Instant::now()).kept;
+            let kept = comparisons.iter().fold(HOURS, compare);
+            (judge.trust(), kept)
+        };
+
+        assert_eq!(after(&[&[]], 1), (Trusted, HOURS));
+        assert_eq!(after(&[&[]], 3), (Unchecked, HOURS));
+        assert_eq!(after(&[&[started(0)]], 3), (Contested, HOURS));
+        assert_eq!(after(&[&[started(0)], &[]], 3), (Contested, HOURS), "a lost answer decides nothing");
+        assert_eq!(after(&[&[started(0)], &[started(HOURS)]], 3), (Trusted, HOURS));
+        assert_eq!(after(&[&[started(0)], &[started(0), started(0)]], 3), (Trusted, 0));
+        assert_eq!(after(&[&[started(HOURS)], &[started(0)]], 3), (Trusted, HOURS), "a confirmed time stays");
+        assert_eq!(after(&[&[started(0), started(0)]], 9), (Trusted, 0), "a minority of the members agrees");
+    }
+
+    #[test]
     fn a_node_that_was_paused_adopts_the_majority_time_at_once() {
         let paused = judge(true, (0, -HOURS), &[running(0, 0), running(0, 0)], 3);
         assert_eq!((paused.kept, paused.agreed), (0, Some(0)));
@@ -201,7 +244,7 @@ mod tests {
         let began = Instant::now();
         let second = Duration::from_secs(1);
         for members in [1, 3] {
-            let mut judge = ClockJudge { confirmed: true, disputed_since: None };
+            let mut judge = ClockJudge { confirmed: true, ..ClockJudge::default() };
             let mut at = |machine: i64, seconds: u32| {
                 let others = vec![running(machine, 0); members - 1];
                 judge.judge((machine, 0), &others, members, began + second * seconds)

@@ -41,7 +41,7 @@ impl Reserve {
     /// quarter above the threshold, because compaction alone makes free space vary.
     pub fn judge(self, before: FreeSpace, free: u64) -> FreeSpace {
         let half = self.bytes / 2;
-        let line = |bytes: u64, crossed: bool| if crossed { bytes.saturating_add(bytes / 4) } else { bytes };
+        let line = |bytes: u64, crossed: bool| if crossed { above(bytes) } else { bytes };
         if free < line(half, before == FreeSpace::None) {
             FreeSpace::None
         } else if free < line(self.bytes, before != FreeSpace::Enough) {
@@ -50,6 +50,16 @@ impl Reserve {
             FreeSpace::Enough
         }
     }
+
+    /// The free bytes at which a disk that has lacked space has enough again.
+    #[doc(hidden)]
+    pub fn recovered_at(self) -> u64 {
+        above(self.bytes)
+    }
+}
+
+fn above(threshold: u64) -> u64 {
+    threshold.saturating_add(threshold / 4)
 }
 
 #[cfg(test)]
@@ -67,7 +77,7 @@ mod tests {
         assert_eq!(after(800), FreeSpace::Enough);
         assert_eq!(after(799), FreeSpace::Little);
         assert_eq!([after(800), after(999)], [FreeSpace::Little; 2]);
-        assert_eq!(after(1_000), FreeSpace::Enough);
+        assert_eq!((reserve.recovered_at(), after(1_000)), (1_000, FreeSpace::Enough));
         assert_eq!(after(400), FreeSpace::Little);
         assert_eq!(after(399), FreeSpace::None);
         assert_eq!([after(400), after(499)], [FreeSpace::None; 2]);

@@ -10,7 +10,7 @@ use super::seen::{SeenVersion, is_near};
 use super::simulation;
 use super::suspension::suspended;
 use super::timekeeper::Timekeeper;
-use crate::types::Timestamp;
+use crate::types::{Error, Reason, Result, TimeTrust, Timestamp};
 
 /// A source of monotonic and wall time. Cheap to clone.
 #[derive(Clone, Debug, Default)]
@@ -87,6 +87,23 @@ impl Clock {
     /// The timekeeper of a [`steady`](Clock::steady) clock.
     pub fn keeper(&self) -> Option<&Arc<Timekeeper>> {
         self.keeper.as_ref()
+    }
+
+    /// How far the owner of this clock may rely on its wall time. Only a node can doubt it.
+    #[doc(hidden)]
+    pub fn trust(&self) -> TimeTrust {
+        self.keeper.as_ref().map_or(TimeTrust::Trusted, |keeper| keeper.trust())
+    }
+
+    /// Refuses a step that depends on the wall time and cannot be undone, while that time is contested.
+    #[doc(hidden)]
+    pub fn check_uncontested(&self) -> Result<()> {
+        if self.trust() != TimeTrust::Contested {
+            return Ok(());
+        }
+        let text = "the clocks of the running nodes differ, and no majority says which is right, so nothing is written and \
+                    nothing expires: correct the wrong clock, or start the other nodes";
+        Err(Error::new(Reason::NotReady, text))
     }
 
     /// Monotonic time: for ages, deadlines and timers. It includes suspensions of the machine.

@@ -14,10 +14,12 @@
 //! [`Stopwatch`] measures what a call waits for. [`Pool`] limits the threads of one kind of blocking work.
 //! [`Live`] is a value that an operator can change while tasks use it. [`Attempts`] waits for a condition or retries a
 //! call until a deadline, and [`Backoff`] computes growing pauses. [`files`] replaces a file in one step.
+//! [`error_log`] writes to the standard error without waiting for its reader.
 
 mod attempts;
 mod backoff;
 mod clock;
+pub mod error_log;
 pub mod files;
 mod guarded;
 mod lifecycle;

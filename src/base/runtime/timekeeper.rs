@@ -7,10 +7,11 @@
 //! cannot know which time is right after a jump; `membership::clocks` asks the other members and calls
 //! [`Timekeeper::set_lead`].
 
-use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU8, Ordering};
 
 use super::planted::{self, Bug};
 use super::simulation;
+use crate::types::TimeTrust;
 
 /// The node uses the machine's wall clock while this clock differs from the node's time by at most this many
 /// milliseconds. Differences this small are normal clock corrections.
@@ -22,12 +23,14 @@ const FOLLOWED_MS: u64 = 500;
 pub struct Timekeeper {
     lead: AtomicI64,
     disputed: AtomicBool,
+    trust: AtomicU8,
 }
 
 impl Timekeeper {
     /// Starts with the time of the machine's wall clock.
     pub(super) fn new(machine_ms: u64) -> Timekeeper {
-        Timekeeper { lead: AtomicI64::new(lead_of(machine_ms)), disputed: AtomicBool::new(false) }
+        let trust = AtomicU8::new(TimeTrust::Trusted as u8);
+        Timekeeper { lead: AtomicI64::new(lead_of(machine_ms)), disputed: AtomicBool::new(false), trust }
     }
 
     /// The node's time now. `machine_ms` is the time of the machine's wall clock.
@@ -56,6 +59,18 @@ impl Timekeeper {
     /// Sets the value of [`Timekeeper::is_disputed`].
     pub fn set_disputed(&self, disputed: bool) {
         self.disputed.store(disputed, Ordering::Relaxed);
+    }
+
+    /// How far the node may rely on its time. A time that is read after this call is not older than the verdict.
+    pub(super) fn trust(&self) -> TimeTrust {
+        [TimeTrust::Trusted, TimeTrust::Unchecked, TimeTrust::Contested]
+            [usize::from(self.trust.load(Ordering::Acquire))]
+    }
+
+    /// Records how far the node may rely on its time. Call [`Timekeeper::set_lead`] first.
+    #[doc(hidden)]
+    pub fn set_trust(&self, trust: TimeTrust) {
+        self.trust.store(trust as u8, Ordering::Release);
     }
 }
 

@@ -206,6 +206,11 @@ impl Error {
         passes && self.reason != Reason::RateLimited
     }
 
+    /// Whether a full quota has refused a write. No other `REFUSED_BY_RULE` says when to try again.
+    pub fn is_over_quota(&self) -> bool {
+        self.reason == Reason::RefusedByRule && self.retry_after.is_some()
+    }
+
     /// Names the node to ask instead.
     pub fn with_leader(mut self, leader: Option<NodeId>) -> Error {
         self.leader = leader;

@@ -85,6 +85,8 @@ impl Level {
     pub const VIEW_NULLS: Level = Level(5);
     /// From this level on, filters test the elements of lists and have `in`, and cursors carry their evidence.
     pub const LIST_FILTERS: Level = Level(5);
+    /// Rules can limit the bytes of the old versions of tables.
+    pub const HISTORY_QUOTAS: Level = Level(5);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::OWNERS;
 

@@ -33,6 +33,7 @@ mod seen_requests;
 mod source_age;
 mod template;
 mod text;
+mod time_trust;
 mod timestamp;
 mod trace;
 mod transaction;
@@ -74,6 +75,8 @@ pub use request::{
     Outcomes, Page, Read, ReadLevel, Request, RequestId, Response, Role, Row, ScanBounds, ScanRequest, Test, Token,
     Versioned, Write,
 };
+#[doc(hidden)]
+pub use rule::Growth;
 pub use rule::{
     Afterwards, Allowance, AutoOff, Check, Facts, Matches, Period, Plan, Planned, QUOTAS_TABLE, RateLimit, Rule,
     RuleSet, Sharing, Source, Tripped, Verb, check_plan_members, settle_plans,
@@ -88,6 +91,7 @@ pub use seen_requests::SeenRequests;
 pub use template::Template;
 pub(crate) use text::needs_percent;
 pub use text::{percent_decoded, percent_encoded};
+pub use time_trust::TimeTrust;
 pub use timestamp::Timestamp;
 pub use trace::TraceParent;
 pub use transaction::{Failed, TRANSACTION_BYTES_MAX, TRANSACTION_OPERATIONS_MAX, Transaction};

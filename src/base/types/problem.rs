@@ -77,7 +77,7 @@ codes! {
     DiskStalled = "DISK_STALLED", Error, "A disk does not respond.",
         "Check the disk and the kernel's log. The node recovers when the disk responds.";
     DiskFull = "DISK_FULL", Error, "A disk is nearly full.",
-        "Free disk space, enlarge the disk, or drop tables.";
+        "Free disk space, enlarge the disk, add nodes, or delete rows or tables.";
     ClockWrong = "CLOCK_WRONG", Error, "The clocks of the nodes differ by more than 5 s.",
         "Synchronize the clocks with NTP.";
     CertificateRejected = "CERTIFICATE_REJECTED", Error, "New certificate files cannot be used.",
@@ -155,6 +155,13 @@ codes! {
     ViewOmits = "VIEW_OMITS", Warning, "A view leaves out documents or values that it cannot use.",
         "Find them with `trivet view describe` and `trivet view verify`. Correct the documents, or let the view's \
          `where` exclude them.";
+    QuotaFills = "QUOTA_FILLS", Warning, "The tables of a rule use more than 80 % of their quota.",
+        "Delete or archive rows, shorten the history, or raise the quota with `trivet rule apply`.";
+    QuotaFull = "QUOTA_FULL", Warning, "The tables of a rule exceed their quota, and refuse new data.",
+        "Delete or archive rows, shorten the history, or raise the quota with `trivet rule apply`.";
+    TimeoutsHeld = "TIMEOUTS_HELD", Warning, "The data has gone back in time, so the older timeouts of checkouts wait.",
+        "List their unpaid orders with `trivet order expire --release --dry-run`. Enter the payments that the cluster \
+         has lost, then run `trivet order expire --release`.";
 }
 
 impl ProblemCode {

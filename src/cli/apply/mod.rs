@@ -241,14 +241,16 @@ async fn print_export(global: &Global) -> Ended {
     if global.json() {
         return Err(Stop::usage("--export prints only TOML: remove the option for JSON"));
     }
-    let admin = global.connect().await?.admin();
+    let client = global.connect().await?;
+    let admin = client.admin();
     let mut list = admin.objects().await?;
     if let Some(warning) = hidden(&list) {
         eprintln!("warning: {warning}");
     }
 
     export::complete_timed_switches(&mut list.objects, &admin).await?;
-    say_text!("{}", export::file(&list.objects, &admin.declared_localities().await?));
+    let settings = export::shop_settings(&list.objects, &client).await?;
+    say_text!("{}{settings}", export::file(&list.objects, &admin.declared_localities().await?));
     Ok(Exit::Ok)
 }
 

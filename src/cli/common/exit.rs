@@ -1,7 +1,9 @@
 //! How a command ends: one exit code for each outcome that a script may need to tell apart.
 
+use std::backtrace::{Backtrace, BacktraceStatus};
 use std::fmt;
 
+use trivet_base::runtime::error_log;
 use trivet_base::types::{Error, Kind, MissingCredential, Reason};
 
 /// The exit codes of all commands. The numbers are part of the public interface.
@@ -35,10 +37,14 @@ impl From<Exit> for std::process::ExitCode {
 /// Lets a panic end the whole process, not only its task. Other processes replace one that is down. They would not
 /// replace one that still runs after a part of it has failed.
 pub fn abort_on_panic() {
-    let print_panic = std::panic::take_hook();
-    std::panic::set_hook(Box::new(move |panic| {
-        print_panic(panic);
-        std::process::abort();
+    // The default hook writes directly to the standard error, and would wait for a reader that has stopped.
+    std::panic::set_hook(Box::new(|panic| {
+        let mut message = format!("thread '{}' {panic}", std::thread::current().name().unwrap_or("<unnamed>"));
+        let backtrace = Backtrace::capture();
+        if backtrace.status() == BacktraceStatus::Captured {
+            message += &format!("\nstack backtrace:\n{backtrace}");
+        }
+        error_log::abort(&message);
     }));
 }
 

@@ -10,6 +10,8 @@ use std::borrow::Cow;
 use std::fmt::Write as _;
 use std::io::{self, IsTerminal, Write};
 
+use trivet_base::runtime::error_log;
+
 /// Prints a line on the standard output (see [`print`](crate::common::output::print)).
 #[macro_export]
 macro_rules! say {
@@ -101,15 +103,16 @@ pub fn print_error(text: &str) {
         return std::eprint!("{}", escaped(text));
     }
 
-    let _ = io::stderr().write_all(escaped(text).as_bytes());
+    error_log::write(escaped(text).as_bytes());
+    error_log::flush();
 }
 
-/// A writer for logs that passes them to [`print_error`].
+/// A writer for logs. Unlike [`print_error`], it does not wait for the queue of [`error_log`].
 pub struct ErrorWriter;
 
 impl Write for ErrorWriter {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        print_error(&String::from_utf8_lossy(bytes));
+        error_log::write(escaped(&String::from_utf8_lossy(bytes)).as_bytes());
         Ok(bytes.len())
     }
 

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::pin::pin;
 use std::time::Duration;
 
-use trivet_base::runtime::{Attempts, Clock, sleep, spawn_blocking};
+use trivet_base::runtime::{Attempts, Clock, error_log, sleep, spawn_blocking};
 use trivet_base::types::ClusterId;
 use trivet_client::Client;
 use trivet_link::{Connections, Runner};
@@ -55,7 +55,16 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     // The logs of other crates can contain URLs.
     let log = tracing_subscriber::fmt().with_env_filter("trivet_link=info").with_ansi(false).with_target(false);
     let _ = log.with_writer(|| ErrorWriter).try_init();
+    error_log::start(|lines| {
+        error_log::write(format!("trivet: {lines} log lines were dropped, because the log was not read\n").as_bytes());
+    });
 
+    let ended = run_links(args, global).await;
+    error_log::flush();
+    ended
+}
+
+async fn run_links(args: Args, global: &Global) -> Ended {
     let connections = Connections::read(&args.connections)?;
     let mut signals = Signals::catch()?;
     let mut end = pin!(async {

@@ -38,7 +38,7 @@ pub struct Fence {
 /// Makes the old primary the mirror of the cluster that was promoted.
 ///
 /// Run it on the old primary. It saves the writes that the promotion has lost, and then rolls them back. After an
-/// interruption, repeat it with the same file.
+/// interruption, repeat it with the same file. `trivet order import --replay` brings the lost orders back.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet mirror rejoin --save lost.jsonl --connections /etc/trivet/connections.toml")]
 pub struct Rejoin {

@@ -14,6 +14,7 @@ use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::text;
 use crate::common::wait::{WaitArgs, describe_wait};
+use crate::orders::held_timeouts_note;
 
 /// How long the preview of a promotion looks for signs of the primary.
 const PROBE_MAX: Duration = Duration::from_secs(3);
@@ -185,8 +186,9 @@ pub async fn promote(Promote { accept_loss, dry_run }: Promote, global: &Global)
         eprintln!("trivet: {warning}");
     }
 
+    let held = held_timeouts_note(&watch.client).await.map(|note| format!("\n{note}")).unwrap_or_default();
     let text = format!(
-        "{}this cluster is now the primary, in term {}, with all writes up to {}\n{AFTERWARDS}",
+        "{}this cluster is now the primary, in term {}, with all writes up to {}\n{AFTERWARDS}{held}",
         undone(&promoted.undone),
         promoted.term,
         show::moment(promoted.source)

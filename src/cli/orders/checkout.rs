@@ -7,7 +7,7 @@ use trivet_base::runtime::sleep;
 use trivet_base::types::{Answer, Kind};
 use trivet_client::Client;
 use trivet_client::orders::schema::{CHECKOUT_TABLES, TIMEOUTS};
-use trivet_client::orders::{Amount, CheckedOut, Checkout, CheckoutJob, Expired, Orders};
+use trivet_client::orders::{Amount, CheckedOut, Checkout, CheckoutJob, Expired, Orders, TimeoutHold};
 
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
@@ -45,9 +45,12 @@ pub struct Args {
 ///
 /// With `--on-nodes on`, the nodes do this from now on, and the command ends. Otherwise it runs until it is stopped, and
 /// prints a line for each order that it changes. It can run on several machines, and can be killed at any time.
+///
+/// After a restore, a promotion, a recovery from a lost quorum or a rollback of the orders, the timeouts of the earlier
+/// checkouts wait. Enter the payments that the cluster has lost, then run the command with `--release`.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  trivet order expire --on-nodes on\n  trivet order expire\n  trivet order expire --once"
+    after_help = "Examples:\n  trivet order expire --on-nodes on\n  trivet order expire\n  trivet order expire --once\n  trivet order expire --release --dry-run"
 )]
 pub struct Expire {
     /// End when no timeout is due; exits with 1 if one has failed
@@ -56,6 +59,12 @@ pub struct Expire {
     /// Let the nodes run the timeouts, stop that, or show whether they do
     #[arg(long, value_name = "CHOICE", conflicts_with = "once")]
     on_nodes: Option<OnNodes>,
+    /// Let the timeouts that wait run again, and end; overdue ones then cancel their orders
+    #[arg(long, conflicts_with_all = ["once", "on_nodes"])]
+    release: bool,
+    /// With --release: list the unpaid orders whose timeouts wait; change nothing
+    #[arg(long, requires = "release", conflicts_with_all = ["once", "on_nodes"])]
+    dry_run: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -108,6 +117,12 @@ pub async fn expire(args: Expire, global: &Global) -> Ended {
     if let Some(choice) = args.on_nodes {
         return expire_on_nodes(choice, client, global).await;
     }
+    if args.release {
+        return release(args.dry_run, client, global).await;
+    }
+    if let Some(note) = held_timeouts_note(&client).await {
+        eprintln!("note: {note}");
+    }
 
     let orders = Orders::new(client);
     let mut exit = Exit::Ok;
@@ -144,6 +159,46 @@ pub async fn expire(args: Expire, global: &Global) -> Ended {
             }
         }
     }
+}
+
+/// Says that timeouts wait for an operator, if that is so and the caller can find it out.
+pub async fn held_timeouts_note(client: &Client) -> Option<String> {
+    let orders = Orders::new(client.clone());
+    let held = TimeoutHold::new(&orders).ok()?.count().await.ok().filter(|held| *held > 0)?;
+    Some(format!(
+        "{} of checkouts must wait: enter the lost payments, then run `trivet order expire --release`",
+        text::count(held, "timeout")
+    ))
+}
+
+async fn release(dry_run: bool, client: Client, global: &Global) -> Ended {
+    let orders = Orders::new(client.clone());
+    let hold = TimeoutHold::new(&orders)?;
+    if dry_run {
+        let unpaid = hold.unpaid().await?;
+        if global.json() {
+            say!("{}", json!({"unpaid": unpaid, "dry_run": true}));
+            return Ok(Exit::Ok);
+        }
+
+        for order_id in &unpaid {
+            say!("{}", text::show(order_id.as_bytes()));
+        }
+        say!("a release would let {} expire; nothing changed (--dry-run)", text::count(unpaid.len(), "unpaid order"));
+        return Ok(Exit::Ok);
+    }
+
+    rights::require_writes(&client, &CHECKOUT_TABLES).await?;
+    let released = hold.release().await.map_err(|error| {
+        let stop = Stop::from(error);
+        Stop { message: format!("{}; run the same command again to release the rest", stop.message), ..stop }
+    })?;
+    if global.json() {
+        say!("{}", json!({"released": released, "dry_run": false}));
+    } else {
+        say!("released {}", text::count(released, "timeout"));
+    }
+    Ok(Exit::Ok)
 }
 
 async fn expire_on_nodes(choice: OnNodes, client: Client, global: &Global) -> Ended {

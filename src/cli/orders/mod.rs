@@ -16,6 +16,7 @@ use trivet_client::orders::schema::{self, ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, Se
 use trivet_client::orders::{ARCHIVE_LIMIT_MAX, Amount, ArchiveParams, Archived, Item, Move, NewOrder, Orders, Status};
 use trivet_client::orders::{Created, OwnFields, PLAUSIBLE_TIMES_MS, Submission, TransitionParams, new_request_id};
 
+pub use self::checkout::held_timeouts_note;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{rights, time};

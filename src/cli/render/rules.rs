@@ -181,7 +181,8 @@ fn effect(rule: &Rule) -> String {
     if let Some(limit) = rule.limit {
         effects.push(limit.to_string());
     }
-    effects.extend(rule.quota_in_words().map(|quota| format!("quota: {quota}")));
+    let kind = if rule.limits_history() { "history quota" } else { "quota" };
+    effects.extend(rule.quota_in_words().map(|quota| format!("{kind}: {quota}")));
     if rule.wait_ms > 0 {
         effects.push(format!("delay up to {}", show_duration_ms(rule.wait_ms.into())));
     }

@@ -435,9 +435,10 @@ impl Admin {
                 }
 
                 let until = attempt_max.map_or(deadline, |max| deadline.min(now + max));
-                match attempt(node, until).await {
+                match attempt(node.clone(), until).await {
                     Ok(answer) => return Ok(answer),
                     Err(error) => {
+                        self.core.topologies.note_failure(&node, &error);
                         outage.note(&error);
                         let error = outage.explain(error);
                         match error.kind() {

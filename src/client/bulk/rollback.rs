@@ -67,6 +67,8 @@ pub struct Rollback {
     /// The differences that the comparison has found, and that `next_difference` has not returned yet.
     mismatches: VecDeque<Mismatch>,
     is_tag: bool,
+    /// Selects the differences that stay.
+    is_left_out: fn(&Difference) -> bool,
     /// Number of operations and conditions for the differences found so far.
     parts: usize,
     /// Bytes of their keys and of the values to restore.
@@ -116,11 +118,17 @@ impl Table {
         let comparison = TableComparison::new(then, now, start..end, 0);
 
         let is_tag = matches!(bounds, ScanBounds::Tag(_));
-        Ok(Rollback { table, to, limits, comparison, mismatches: VecDeque::new(), is_tag, parts: 0, bytes: 0 })
+        let mismatches = VecDeque::new();
+        Ok(Rollback { table, to, limits, comparison, mismatches, is_tag, is_left_out: |_| false, parts: 0, bytes: 0 })
     }
 }
 
 impl Rollback {
+    /// Leaves the keys of some differences as they are.
+    pub(crate) fn leaving_out(self, is_left_out: fn(&Difference) -> bool) -> Rollback {
+        Rollback { is_left_out, ..self }
+    }
+
     /// The next key that the rollback would change, or `None` at the end. [`Rollback::apply`] leaves out the keys that
     /// this method has returned.
     pub async fn next_difference(&mut self) -> Result<Option<Difference>> {
@@ -134,7 +142,7 @@ impl Rollback {
             let now = found.and_then(versioned);
             let then = wanted.and_then(versioned);
             let found = Difference::new(key, now, then, self.table.core.clock.wall_ms());
-            if found.now.is_some() || found.then.is_some() {
+            if (found.now.is_some() || found.then.is_some()) && !(self.is_left_out)(&found) {
                 // Each difference needs a condition and an operation, and both carry the key.
                 self.parts = self.parts.saturating_add(2);
                 let bytes = 2 * found.key.len() + found.then.as_ref().map_or(0, |then| then.value.len());

@@ -58,7 +58,7 @@ impl KeyLoad {
             Ok(ClaimOutcome::Version(version)) => Some(version),
             Ok(ClaimOutcome::Hit(hit)) => return flight.end(FlightResult { result: Ok(hit), is_shareable: false }),
             Ok(ClaimOutcome::No) => None,
-            Err(error) if is_outage(&error) => None,
+            Err(error) if is_outage(&error) || error.is_over_quota() => None,
             Err(error) => return flight.end(FlightResult { result: Err(error.into()), is_shareable: false }),
         };
 
@@ -137,15 +137,20 @@ impl KeyLoad {
             Err(error) if matches!(error.reason, Reason::ValueTooLarge | Reason::BatchTooLarge) => {
                 let table = self.table.name();
                 tracing::warn!(table, %error, "a loaded value is too large to be cached: split or compress it");
-                // The old value is outdated now. After an error, the claim ends by its time.
-                let removed = self.write(Test::Version(version), None).await;
-                FlightResult { result, is_shareable: !removed.is_ok_and(|outcome| !outcome.applied) }
+                FlightResult { result, is_shareable: self.discard(version).await }
             }
+            Err(error) if error.is_over_quota() => FlightResult { result, is_shareable: self.discard(version).await },
             Err(error) => {
                 self.release(claim, old).await;
                 FlightResult { result: Err(error.into()), is_shareable: true }
             }
         }
+    }
+
+    /// Deletes a claim with its old value, which is outdated now. Returns false if the key was invalidated meanwhile.
+    async fn discard(&self, claim: Timestamp) -> bool {
+        // After an error, the claim ends by its time.
+        !self.write(Test::Version(claim), None).await.is_ok_and(|outcome| !outcome.applied)
     }
 
     /// Ends a claim without a new value. Returns the old value, unless it is too old or was invalidated.

@@ -41,8 +41,8 @@ impl Table {
     ///
     /// All clients that miss the key at the same time share one load. The load continues if its callers are cancelled.
     /// If the loader fails, an expired value is returned as far as [`Caching::stale_if_error`] allows it. If the cluster
-    /// does not answer, the loader's value is returned without being stored. So is a value that is too large for a row,
-    /// with a warning in the log. [`Table::delete`] invalidates a key.
+    /// does not answer, or a quota or a disk is full, the loader's value is returned without being stored. So is a value
+    /// that is too large for a row, with a warning in the log. [`Table::delete`] invalidates a key.
     ///
     /// ```no_run
     /// # use std::time::Duration;

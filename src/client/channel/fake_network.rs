@@ -49,6 +49,11 @@ pub(super) fn listen(address: &str, process: Scope) -> UnboundedReceiverStream<i
     UnboundedReceiverStream::new(connections)
 }
 
+/// Sends the new connections to `address` to the listener at `target`, like a load balancer.
+pub(crate) fn forward(address: &str, target: &str) {
+    LISTENERS.with_borrow_mut(|listeners| listeners.insert(address.to_owned(), listeners[target].clone()));
+}
+
 async fn dial(address: String) -> Result<Simulated, StdError> {
     let refused = || io::Error::from(io::ErrorKind::ConnectionRefused);
     let listener = LISTENERS.with_borrow(|listeners| listeners.get(&address).cloned()).ok_or_else(refused)?;

@@ -26,7 +26,7 @@ mod admin_methods;
 #[cfg(test)]
 pub(crate) mod fake;
 #[cfg(test)]
-mod fake_network;
+pub(crate) mod fake_network;
 mod flight;
 mod queue;
 #[cfg(test)]
@@ -43,12 +43,14 @@ use bytes::Bytes;
 use transport::{ConnectCause, ConnectFailure, Transport};
 
 use crate::routing::known_rules::KnownRules;
+use trivet_base::read_allowance;
 use trivet_base::runtime::{Clock, Instant, Stopwatch};
 use trivet_base::types::{
     Action, Class, Condition, Error, Operation, Rank, Reason, Request, Response, Result, ScanBounds, TableRef,
     Timestamp, TraceParent,
 };
 use trivet_wire::channel::Meant;
+use trivet_wire::proto::v1::{self, answer::Answer::NeededBytes};
 use trivet_wire::{self as wire, Credentials, REQUEST_BYTES_MAX};
 
 /// Interval at which the sweeper looks for overdue calls while calls are in flight. A call ends at most this long after
@@ -151,6 +153,16 @@ impl Connection {
         self.transport().is_open()
     }
 
+    /// Whether the last attempt to connect failed.
+    pub(super) fn is_down(&self) -> bool {
+        self.transport().is_down()
+    }
+
+    /// Connects without a call.
+    pub(super) fn open_in_background(&self) {
+        self.started();
+    }
+
     /// Why the last attempt to connect failed; `None` if it did not fail. The text continues a sentence that begins
     /// with the node's address.
     pub(super) fn failure_text(&self) -> Option<String> {
@@ -249,17 +261,31 @@ impl Connection {
         options: CallOptions,
     ) -> Result<Response> {
         let transport = self.started();
-        let timeout = deadline.saturating_duration_since(transport.clock.now());
-        if timeout.is_zero() {
-            return Err(late(transport));
-        }
-
-        let weight = estimate_bytes(request)?;
+        let table = table.into();
         let write = request.is_write();
-        let call = encode_call(table.into(), request, timeout, caller, options);
-        let waiting = transport.flight.submit(call, weight, write, deadline, caller.ruled.unwrap_or(caller.rank))?;
-        let answer = waiting.await?;
-        wire::decode_answer(answer, write).map_err(|error| wire::explain_old_node(error, request))
+
+        loop {
+            let timeout = deadline.saturating_duration_since(transport.clock.now());
+            if timeout.is_zero() {
+                return Err(late(transport));
+            }
+
+            // Only a read that a node sends has an allowance.
+            let allowed = read_allowance::current().filter(|_| !write);
+            let weight = estimate_bytes(request)?;
+            let reserved_bytes = allowed.unwrap_or_default() as u64;
+            let call = v1::Call { reserved_bytes, ..encode_call(table, request, timeout, caller, options) };
+            let waiting =
+                transport.flight.submit(call, weight, write, deadline, caller.ruled.unwrap_or(caller.rank))?;
+
+            let needed = match waiting.await? {
+                v1::Answer { answer: Some(NeededBytes(needed)), .. } if allowed.is_some() => needed,
+                answer => {
+                    return wire::decode_answer(answer, write).map_err(|error| wire::explain_old_node(error, request));
+                }
+            };
+            read_allowance::hold(needed as usize).await;
+        }
     }
 
     fn transport(&self) -> &Arc<Transport> {

@@ -135,6 +135,11 @@ impl Transport {
         matches!(&*self.state.borrow(), TransportState::Up(_))
     }
 
+    /// Whether the last attempt to connect failed.
+    pub(super) fn is_down(&self) -> bool {
+        matches!(&*self.state.borrow(), TransportState::Down(..))
+    }
+
     /// The last attempt to connect, if it failed.
     pub(super) fn failure(&self) -> Option<ConnectFailure> {
         match &*self.state.borrow() {
@@ -157,6 +162,9 @@ impl Transport {
                         why: format!("refuses this client ({})", error.message),
                         cause: ConnectCause::Refused(error),
                     },
+                    error if matches!(error.reason, Reason::NotReady | Reason::WrongCluster) => {
+                        ConnectFailure::unreachable(format!("does not serve this client ({})", error.message))
+                    }
                     _ => ConnectFailure::unreachable(format!("does not open a stream ({status})")),
                 }),
             }

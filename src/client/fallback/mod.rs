@@ -1,11 +1,14 @@
 //! Reads that prefer an older state or a default value to an error.
 //!
 //! A read first tries to get what its level asks for, for half of its time. Then it accepts an older state from any
-//! replica, then from the near cache, and finally a default value. Such answers are marked as `degraded`. While a shard
-//! fails, only one read per second waits for it (`outage`). The others fall back at once.
+//! replica, then from the near cache, and finally a default value. Such answers are marked as `degraded`. Once a read has
+//! found that a shard fails (`outage`), further reads fall back at once, until a `probe` in the background succeeds. They
+//! also do so while the client can connect to no node.
 
 pub mod outage;
+mod probe;
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -15,7 +18,9 @@ use trivet_base::types::{
 };
 
 use crate::Table;
-use crate::fallback::outage::Freshness;
+use crate::fallback::outage::{Freshness, ProbeRead, shows_outage};
+use crate::fallback::probe::Probe;
+use crate::origin::CallOrigin;
 use crate::routing::map::Anchor;
 
 /// What the reads of a handle accept if the cluster cannot answer as requested.
@@ -23,6 +28,15 @@ use crate::routing::map::Anchor;
 pub(super) struct Fallback {
     older: Option<Duration>,
     value: Option<Bytes>,
+    /// Whether the caller replaces the error of an outage itself, as a cache does with its loader.
+    has_own_default: bool,
+}
+
+impl Fallback {
+    /// Whether a read of keys has an answer that needs no node.
+    fn has_default(&self) -> bool {
+        self.value.is_some() || self.has_own_default
+    }
 }
 
 impl Table {
@@ -42,9 +56,9 @@ impl Table {
         self.with_fallback(Fallback { value: Some(value.into()), ..self.fallback.clone() })
     }
 
-    /// Returns a handle whose reads return no default value.
+    /// Returns a handle whose reads return no default value, but fail at once during a known outage.
     pub(super) fn without_default(&self) -> Table {
-        self.with_fallback(Fallback { value: None, ..self.fallback.clone() })
+        self.with_fallback(Fallback { value: None, has_own_default: true, ..self.fallback.clone() })
     }
 
     /// Returns a handle whose reads accept nothing but what they ask for.
@@ -56,7 +70,7 @@ impl Table {
     pub(super) async fn execute(&self, request: &Request, anchor: Anchor<'_>) -> Result<Response> {
         let now = self.core.clock.now();
         let response = match request.level() {
-            Some(level) if self.fallback.older.is_some() || self.fallback.value.is_some() => {
+            Some(level) if self.fallback.older.is_some() || self.fallback.has_default() => {
                 Box::pin(self.execute_with_fallback(request, level, anchor, now)).await
             }
             _ => self.execute_until(request, anchor, now + self.timeout).await,
@@ -77,13 +91,13 @@ impl Table {
     ) -> Result<Response> {
         let deadline = now + self.timeout;
         let older = self.fallback.older.and_then(|age| request.older(age));
-        let has_default = self.fallback.value.is_some() && matches!(request, Request::Read(_));
+        let has_default = self.fallback.has_default() && matches!(request, Request::Read(_));
         let copies = || self.copies_for(older.as_ref()?, self.fallback.older?);
         let prefers_older = older.is_some() && self.core.rule_effects(&self.name, request, &self.origin).fallback;
         let mut last = None;
 
         // First choice: the requested level. A failing shard is skipped only if the read has something to fall back on.
-        if !prefers_older && (self.may_try(level, anchor, now) || (older.is_none() && !has_default)) {
+        if !prefers_older && (self.may_try(request, level, anchor) || (older.is_none() && !has_default)) {
             let until = if older.is_some() { now + self.timeout / 2 } else { deadline };
             match self.attempt(request, level, anchor, until).await {
                 Err(error) if error.is_outage() => last = Some(error),
@@ -94,7 +108,7 @@ impl Table {
         // Second choice: an older state from any replica.
         if let Some(older) = &older
             && let Some(accepted) = older.level()
-            && (self.may_try(accepted, anchor, now) || (!has_default && copies().is_none()))
+            && (self.may_try(older, accepted, anchor) || (!has_default && copies().is_none()))
         {
             match self.attempt(older, accepted, anchor, deadline).await {
                 Err(error) if error.is_outage() => last = Some(error),
@@ -107,14 +121,24 @@ impl Table {
             return Ok(Response::Values(copies).degraded(level));
         }
         Err(last.unwrap_or_else(|| {
-            Error::new(Reason::NoQuorum, "the shard has just failed to answer other reads; try again in a second")
+            Error::new(Reason::NoQuorum, "the shard or its nodes have just failed to answer; try again in a second")
         }))
     }
 
     /// Whether a read at this level should wait for the shard.
-    fn may_try(&self, level: ReadLevel, anchor: Anchor<'_>, now: Instant) -> bool {
-        let shard = self.core.state_of(&self.name, anchor);
-        shard.is_none_or(|shard| shard.outages.may_try(Freshness::for_level(level), now))
+    fn may_try(&self, request: &Request, level: ReadLevel, anchor: Anchor<'_>) -> bool {
+        let shard = self.core.shard_at(&self.name, anchor);
+        let Some(outage) = shard.and_then(|(_, state)| state.outages.get(Freshness::for_level(level))) else {
+            return !self.core.topologies.is_disconnected();
+        };
+
+        outage.skipped.lock().get_or_insert_with(|| self.probe_read(request));
+        false
+    }
+
+    fn probe_read(&self, request: &Request) -> ProbeRead {
+        let origin = CallOrigin { trace: None, last_node: None, ..self.origin.clone() };
+        ProbeRead { table: self.name.clone(), request: request.clone(), read_from: self.read_from, origin }
     }
 
     async fn attempt(
@@ -126,9 +150,21 @@ impl Table {
     ) -> Result<Response> {
         let begun = self.core.clock.now();
         let result = self.execute_until(request, anchor, until).await;
-        if let Some(shard) = self.core.state_of(&self.name, anchor) {
-            let now = self.core.clock.now();
-            shard.outages.note(Freshness::for_level(level), &result, now.saturating_duration_since(begun), now);
+        let waited = self.core.clock.now().saturating_duration_since(begun);
+
+        let Some((descriptor, shard)) = self.core.shard_at(&self.name, anchor) else { return result };
+        let need = Freshness::for_level(level);
+        match &result {
+            Ok(_) => shard.outages.end(need),
+            Err(error) if shows_outage(error, waited) => {
+                if let Some(outage) = shard.outages.begin(need) {
+                    let core = Arc::downgrade(&self.core);
+                    let probe =
+                        Probe { core, shard, start: descriptor.start.clone(), need, outage: Arc::downgrade(&outage) };
+                    probe.start(self.probe_read(request));
+                }
+            }
+            Err(_) => {}
         }
         result
     }

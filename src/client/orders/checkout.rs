@@ -201,8 +201,7 @@ impl Orders {
     }
 
     fn jobs(&self, checkout: &Checkout, order_id: &str) -> Result<Vec<(Queue, NewJob)>> {
-        let timeout = NewJob::new(order_id, "").after(checkout.pay_within).attempts(TIMEOUT_ATTEMPTS_MAX);
-        let mut jobs = vec![(self.queue(TIMEOUTS)?, timeout)];
+        let mut jobs = vec![(self.queue(TIMEOUTS)?, timeout_job(order_id, checkout.pay_within))];
         for CheckoutJob { queue, body, delay } in &checkout.jobs {
             jobs.push((self.queue(queue)?, NewJob::new(order_id, body.clone()).after(*delay)));
         }
@@ -230,6 +229,11 @@ impl Orders {
         let created = Created { found, duplicate };
         Ok(Answer { header, body: CheckedOut::Ordered(Box::new(created)) })
     }
+}
+
+/// The job that ends the time to pay of an order.
+pub(super) fn timeout_job(order_id: &str, pay_within: Duration) -> NewJob {
+    NewJob::new(order_id, "").after(pay_within).attempts(TIMEOUT_ATTEMPTS_MAX)
 }
 
 /// An operation that leaves the stock of a product as it is.

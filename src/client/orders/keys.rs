@@ -29,6 +29,9 @@ pub const STEPS: &str = "{/shop}/steps";
 /// The key of the row of the table `orders` that exists while the nodes run the timeouts of checkouts.
 pub const EXPIRY: &str = "{/shop}/expiry";
 
+/// The keys of the shop's settings in the table `orders`.
+pub const SETTING_KEYS: [&str; 2] = [STEPS, EXPIRY];
+
 /// Prefix of all order ids.
 const ORDER_PREFIX: &str = "o-";
 /// Number of random digits in an order id: 60 bits. Four more digits choose its slot.

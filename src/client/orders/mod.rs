@@ -7,6 +7,8 @@
 //! - An order keeps the fields of its document that this module does not know (`own_fields`).
 //! - Partial refunds never exceed the amount (`changes`), and named steps follow the rules of the shop (`steps`).
 //! - A checkout takes stock once (`checkout`). Its order returns it once if it is cancelled or unpaid (`returns`).
+//! - After the data has gone back in time, no older timeout runs until an operator releases it (`timeout_hold`). The
+//!   orders that a promotion has lost come back once, with their stock (`lost_writes`, `replay`).
 //! - An order is found by its id, whether it is live or archived, and in the list of its user, newest first.
 //! - Each call can be repeated after a crash of the caller or of a node at any point. The effect is the same as if the
 //!   call had succeeded once, because the next call that finds an unfinished operation finishes it.
@@ -45,17 +47,20 @@ mod flaws;
 mod former_names;
 mod import;
 mod keys;
+mod lost_writes;
 mod own_fields;
 mod page_token;
 mod parsing;
 mod read;
 mod recent_sales;
+mod replay;
 mod returns;
 pub mod schema;
 mod state;
 mod steps;
 #[cfg(test)]
 mod tests;
+mod timeout_hold;
 mod totals;
 mod transition;
 mod update;
@@ -76,14 +81,17 @@ pub use flaws::PLAUSIBLE_TIMES_MS;
 #[doc(hidden)]
 pub use former_names::*;
 pub use import::{CheckedImport, IMPORT_DOCUMENTS_MAX, ImportOutcome, Imported};
-pub use keys::{ID_BYTES_MAX, NAME_BYTES_MAX, NOTE_BYTES_MAX, key_for, new_request_id};
+pub use keys::{ID_BYTES_MAX, NAME_BYTES_MAX, NOTE_BYTES_MAX, SETTING_KEYS, key_for, new_request_id};
+pub use lost_writes::{LostOrder, LostWrites, SortedLosses};
 pub use own_fields::{CREDIT_FIELD, ITEM_FIELDS_BYTES_MAX, OWN_FIELDS_BYTES_MAX, OwnFields};
 pub use read::{
     Found, ListParams, Listed, ListedOrder, PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, Product, ReadParams, UserStats,
 };
+pub use replay::{Replay, Replayed};
 pub use returns::Expired;
 pub use state::{EDGES, Status, Way, allowed};
 pub use steps::{STEPS_MAX, StepRule, Steps};
+pub use timeout_hold::TimeoutHold;
 pub use totals::{TOTALS_ORDERS_MAX, Totals};
 pub use transition::{Moved, TransitionParams, Updated};
 pub use update::Update;
@@ -115,6 +123,8 @@ pub struct Orders {
     queues: Arc<Mutex<HashMap<String, Queue>>>,
     /// Until this time, transitions assume that the shop has no named steps.
     without_steps_until: Arc<Mutex<Option<Instant>>>,
+    /// Until this time, timeouts assume that the cluster has had no further recovery from a lost quorum.
+    without_recovery_until: Arc<Mutex<Option<Instant>>>,
     recent_sales: Arc<RecentSales>,
 }
 
@@ -134,6 +144,7 @@ impl Orders {
             id_owner: None,
             queues: Arc::default(),
             without_steps_until: Arc::default(),
+            without_recovery_until: Arc::default(),
             recent_sales: Arc::default(),
         }
     }

@@ -21,7 +21,7 @@ use trivet_base::types::{Action, Error, Operation, ReadLevel, Reason, Result, Te
 
 use super::document::{self, Move, Submission};
 use super::schema::{ORDERS, PRODUCT_STOCK, TIMEOUTS, USER_BALANCES};
-use super::{Amount, Orders, Status, TransitionParams, checkout_hint, keys};
+use super::{Amount, Orders, Status, TimeoutHold, TransitionParams, checkout_hint, keys};
 use crate::queue::{Job, Queue, TAKE_MAX, Take};
 
 /// The name of the timeout in traces.
@@ -85,7 +85,7 @@ pub enum Expired {
     Cancelled,
     /// A client of 0.3.0 had cancelled the order. Its stock and debit are now returned.
     Returned,
-    /// The order was paid, or has already returned its stock.
+    /// The order was paid, or has already returned its stock, or its timeout waits for an operator.
     Unchanged,
     /// The attempt has failed. The queue repeats it later.
     Failed(Error),
@@ -94,9 +94,14 @@ pub enum Expired {
 impl Orders {
     /// Handles some of the checkouts whose time to pay has ended, and returns their order ids. Waits up to `wait` for the
     /// first. Call it in a loop, in any number of processes, or let the nodes do it: see [`Orders::expire_on_nodes`].
+    ///
+    /// After a restore, a promotion or a recovery, the earlier checkouts wait for `trivet order expire --release`.
     pub async fn expire(&self, wait: Duration) -> Result<Vec<(String, Expired)>> {
         let queue = self.queue(TIMEOUTS)?.existing();
         let jobs = queue.take(&Take { limit: TAKE_MAX, wait, ..Take::default() }).await?;
+        if !jobs.is_empty() {
+            Box::pin(TimeoutHold::new(self)?.notice_recovery()).await?;
+        }
         Ok(join_all(jobs.into_iter().map(|job| self.run_timeout(&queue, job))).await)
     }
 
@@ -132,15 +137,16 @@ impl Orders {
     }
 
     async fn run_timeout(&self, queue: &Queue, job: Job) -> (String, Expired) {
-        let expired = self.time_out(&job.key).await.unwrap_or_else(Expired::Failed);
-        let reported = match &expired {
-            Expired::Failed(error) => queue.fail(&job.receipt(), &error.to_string(), None).await,
-            _ => queue.ack(&job.receipt()).await,
+        let result = self.time_out(queue, &job.key).await;
+        let reported = match &result {
+            Ok(Some(_)) => queue.ack(&job.receipt()).await.map(drop),
+            Ok(None) => Box::pin(queue.hold(&job.key)).await,
+            Err(error) => queue.fail(&job.receipt(), &error.to_string(), None).await.map(drop),
         };
         if let Err(error) = reported {
             tracing::debug!(%error, "the result of a timeout was not recorded, so the timeout runs again");
         }
-        (job.key, expired)
+        (job.key, result.map_or_else(Expired::Failed, |expired| expired.unwrap_or(Expired::Unchanged)))
     }
 
     /// The row that lists what an order has taken, unless the order has kept or returned that.
@@ -148,9 +154,17 @@ impl Orders {
         Ok(self.table(ORDERS).get_with(keys::taken(order_id), ReadLevel::Linearizable).await?.body)
     }
 
-    /// Ends the time to pay of an order. A repeat has no second effect.
-    async fn time_out(&self, order_id: &str) -> Result<Expired> {
-        let Some(row) = self.taken(order_id).await.map_err(checkout_hint)? else { return Ok(Expired::Unchanged) };
+    /// Ends the time to pay of an order. A repeat has no second effect. `None` if the timeout was held after its take.
+    async fn time_out(&self, queue: &Queue, order_id: &str) -> Result<Option<Expired>> {
+        let Some(row) = self.taken(order_id).await.map_err(checkout_hint)? else { return Ok(Some(Expired::Unchanged)) };
+        if queue.is_held(order_id).await? {
+            return Ok(None);
+        }
+        self.end_time_to_pay(order_id, &row).await.map(Some)
+    }
+
+    /// Cancels an unpaid order, or removes the row `taken` that a client of 0.3.0 has left.
+    async fn end_time_to_pay(&self, order_id: &str, row: &Versioned) -> Result<Expired> {
         let mut status = self.get(order_id, ReadLevel::Linearizable).await?.body.order.status;
 
         if status == Status::AwaitingPayment {
@@ -172,7 +186,7 @@ impl Orders {
             self.table(ORDERS).delete(keys::taken(order_id)).await?;
             return Ok(Expired::Unchanged);
         }
-        let transaction = returning(Transaction::default(), order_id, &row)?;
+        let transaction = returning(Transaction::default(), order_id, row)?;
         let outcome = self.commit(transaction, &[]).await.map_err(checkout_hint)?.body;
         Ok(if outcome.applied { Expired::Returned } else { Expired::Unchanged })
     }

@@ -35,8 +35,10 @@ pub const PRODUCT_STOCK: &str = "product_stock";
 pub const USER_BALANCES: &str = "user_balances";
 /// The queue with the timeouts of checkouts.
 pub const TIMEOUTS: &str = "order_timeouts";
+/// The table of the queue [`TIMEOUTS`].
+pub const TIMEOUTS_TABLE: &str = "queue.order_timeouts";
 /// The further tables that checkouts need.
-pub const CHECKOUT_TABLES: [&str; 3] = [PRODUCT_STOCK, USER_BALANCES, "queue.order_timeouts"];
+pub const CHECKOUT_TABLES: [&str; 3] = [PRODUCT_STOCK, USER_BALANCES, TIMEOUTS_TABLE];
 
 /// Orders by their user, newest first.
 pub const ORDERS_BY_USER: &str = "orders_by_user";

@@ -23,6 +23,7 @@
 //! | `receive` | delivers jobs as they become due, as far as the worker has granted credit |
 //! | `waiting` | wake workers by the table's change stream |
 //! | `work` | the loop of a worker |
+//! | `hold` | takes jobs out of their schedules, and puts them back |
 //! | `inspect` | counts and dead letters |
 //! | `lease` | named locks with fencing tokens |
 //! | `expiry` | the time by which work under a lease must have stopped |
@@ -48,6 +49,7 @@ mod convert;
 mod expiry;
 mod handle;
 mod head;
+mod hold;
 mod inspect;
 mod job;
 mod lease;
@@ -67,6 +69,8 @@ mod work;
 pub use expiry::Expiry;
 pub use handle::{Queue, queue_of_table, table_of_queue};
 pub use head::head_keys;
+pub(crate) use hold::{held_bounds, indexed_job, putting_held};
+pub use hold::{held_key, is_held_key, schedule_bounds};
 pub use inspect::{Counts, DEAD_PAGE_MAX, DeadLetters};
 pub use job::{
     ATTEMPTS_DEFAULT, BODY_BYTES_MAX, DELAY_MAX, DONE_KEPT, Due, Job, KEY_BYTES_MAX, LEASE_DEFAULT, LEASE_MAX,
@@ -75,6 +79,7 @@ pub use job::{
 pub use lease::{Acquired, LEASES_TABLE, Lease, Leases, portable_lease};
 pub use priority::is_announcement;
 pub use receive::{Credit, Receiver};
+pub(crate) use rows::job_in_row;
 pub use take::{TAKE_MAX, Take};
 pub use transact::next_attempt_id;
 pub use work::{CONCURRENCY_MAX, Handled, Work};

@@ -5,6 +5,7 @@
 //! | `job/{L}KEY` | the [`JobSummary`] as one line of JSON, then the body |
 //! | `due/{L}TIME/KEY` | the summary of a waiting or leased job; these rows are the lane's *schedule* |
 //! | `dead/{L}KEY` | the summary of a dead letter |
+//! | `held/{L}KEY` | empty; the job is in no schedule (`hold`) |
 //! | `priority/{L}P/TIME/KEY` | a copy of the row `due/` of a job with the priority `P` above 0: a further schedule |
 //! | `head/{L}`, `floor/{L}` | where the schedules begin (`head`) |
 //! | `priorities/{L}`, `stamp/{L}` | which further schedules exist, and whether they have new rows (`priority`) |
@@ -169,6 +170,12 @@ pub(super) fn decode(key: &str, row: Versioned) -> Result<Job> {
     let token = token.unwrap_or(if state == State::Leased { row.timestamp.0 } else { 0 });
     let body = row.value.slice(end + 1..);
     Ok(Job { key: key.to_owned(), body, state, due_ms, attempts, attempts_max, error, token, priority, row: Some(row) })
+}
+
+/// The job in a row of a queue's table. `None` for all other rows.
+pub(crate) fn job_in_row(key: &[u8], row: Versioned) -> Option<Job> {
+    let (_lane, job) = std::str::from_utf8(key).ok()?.strip_prefix("job/{")?.split_once('}')?;
+    decode(job, row).ok()
 }
 
 /// Adds a step of a job to a batch. The batch then applies only if the job is still `old`. Returns the new value of the

@@ -28,7 +28,7 @@ impl Queue {
     /// Adds a job. Returns false and changes nothing if the queue already knows its key.
     pub async fn put(&self, new: NewJob) -> Result<bool> {
         let job = new.checked(self.now_ms())?;
-        let written = self.rows.creating(|| self.write_new(None, &job).boxed()).await?;
+        let written = self.rows.creating_for_job(|| self.write_new(None, &job).boxed()).await?;
         Ok(matches!(written, JobWrite::Applied(_)))
     }
 
@@ -45,7 +45,7 @@ impl Queue {
                 return Err(Error::new(Reason::PreconditionFailed, text));
             }
 
-            let written = self.rows.creating(|| self.write_new(old.as_ref(), &job).boxed()).await?;
+            let written = self.rows.creating_for_job(|| self.write_new(old.as_ref(), &job).boxed()).await?;
             match written {
                 JobWrite::Applied(row) => return rows::decode(&job.key, row),
                 JobWrite::Found(row) => old = row.map(|row| rows::decode(&job.key, row)).transpose()?,

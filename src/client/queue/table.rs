@@ -22,6 +22,15 @@ pub(super) const CONFLICTS_MAX: usize = 16;
 pub(super) const RETRY_AFTER: Duration = Duration::from_millis(200);
 /// Pause while another client creates the table.
 const CREATION_PAUSE: Duration = Duration::from_millis(50);
+/// The request for the rules may take one part in this many of the time that is left to create a queue.
+const RULES_TIME_PART: u32 = 4;
+
+/// The kind of the call that finds a table missing.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum FirstUse {
+    NewJob,
+    Other,
+}
 
 /// A table, and the client that can create it. The calls are boxed, which keeps the futures of all steps small.
 #[derive(Clone)]
@@ -94,6 +103,15 @@ impl OwnTable {
 
     /// Makes a call. If the table does not exist, creates it and repeats the call.
     pub(super) async fn creating<'a, T>(&self, call: impl Fn() -> BoxFuture<'a, Result<T>>) -> Result<T> {
+        self.creating_for(FirstUse::Other, call).await
+    }
+
+    /// Like [`OwnTable::creating`], for a call that adds a job. It creates no queue that a quota would keep empty.
+    pub(super) async fn creating_for_job<'a, T>(&self, call: impl Fn() -> BoxFuture<'a, Result<T>>) -> Result<T> {
+        self.creating_for(FirstUse::NewJob, call).await
+    }
+
+    async fn creating_for<'a, T>(&self, first_use: FirstUse, call: impl Fn() -> BoxFuture<'a, Result<T>>) -> Result<T> {
         let deadline = self.clock().now() + self.timeout;
         let mut cause: Option<Error> = None;
         loop {
@@ -111,6 +129,10 @@ impl OwnTable {
                 return Err(Error::new(Reason::NotReady, text));
             }
 
+            if first_use == FirstUse::NewJob && cause.is_none() {
+                self.check_quotas(left / RULES_TIME_PART).boxed().await?;
+            }
+
             // The last try has little time, so its timeout says less than the refusal of an earlier one.
             let is_timeout =
                 |error: &Error| matches!(error.reason, Reason::DeadlineExceeded | Reason::ResultUndetermined);
@@ -119,6 +141,13 @@ impl OwnTable {
                 obstacle => cause = obstacle,
             }
         }
+    }
+
+    /// Fails if a full quota counts the table. If no node sends the rules in time, the write itself finds that out.
+    async fn check_quotas(&self, timeout: Duration) -> Result<()> {
+        let rules = self.client.admin().within(timeout).rules().await.unwrap_or_default();
+        let refusal = rules.quota_refusal(self.table.name(), self.clock().wall_ms());
+        refusal.map_or(Ok(()), Err)
     }
 
     /// Tries once to create the table. Fails only if another try cannot help. Otherwise returns the obstacle, if any.

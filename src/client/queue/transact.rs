@@ -174,7 +174,7 @@ impl Client {
         for assumed in &puts.lanes {
             // A read of a row would count for the limits of the caller.
             let describe = || async move { self.admin().within(left()).table(assumed.table()).await }.boxed();
-            assumed.queue.rows.within(left()).creating(describe).await?;
+            assumed.queue.rows.within(left()).creating_for_job(describe).await?;
         }
         Ok(())
     }

@@ -110,6 +110,9 @@ impl Queue {
         taking: &Taking,
         rows_max: usize,
     ) -> Result<Visit> {
+        // A node that takes jobs by a wrong clock would run them early, such as the timeouts of orders.
+        self.rows.clock().check_uncontested()?;
+
         let Schedule { lane, priority } = schedule;
         let portion = taking.left;
         let LaneStart { head, floor, .. } = match start {

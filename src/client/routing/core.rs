@@ -9,9 +9,10 @@ use parking_lot::Mutex;
 use trivet_base::limits::RetryBudget;
 use trivet_base::runtime::{self, Clock, Instant, random_u64};
 use trivet_base::types::{
-    Class, Epoch, Error, Header, Kind, NodeId, ReadLevel, Reason, Request, RequestId, Response, Result, Role, ShardId,
-    TableId, TableRef,
+    Class, Epoch, Error, Header, Kind, NodeId, ReadLevel, Reason, Request, RequestId, Response, Result, Role,
+    ShardDescriptor, ShardId, TableId, TableRef,
 };
+use trivet_wire::proto::v1;
 
 use crate::caching::flights::Flights;
 use crate::caching::hot::HotKeys;
@@ -38,6 +39,8 @@ const RETRY_BURST: f64 = 300.0;
 /// Retries per second after refusals because of overload, regardless of calls: enough to notice the end of an overload.
 /// While this budget is empty, calls wait for a retry that others have earned.
 const REFUSED_RETRIES_PER_SECOND: f64 = 5.0;
+/// How long one node may take to say whether a table exists. Then the client asks the next one.
+const DESCRIBE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// State shared by all handles of one client.
 pub(crate) struct Core {
@@ -145,11 +148,11 @@ impl Core {
         Some((shard.id, shard.epoch))
     }
 
-    /// What the client knows about the shard that a request is sent to.
-    pub(crate) fn state_of(&self, table: &str, anchor: Anchor<'_>) -> Option<Arc<ShardState>> {
+    /// The shard that a request is sent to, and what the client knows about it.
+    pub(crate) fn shard_at(&self, table: &str, anchor: Anchor<'_>) -> Option<(Arc<ShardDescriptor>, Arc<ShardState>)> {
         let map = self.topologies.current();
-        let (_, state) = map.as_ref()?.table(table)?.locate(anchor).ok()?;
-        Some(state.clone())
+        let (shard, state) = map.as_ref()?.table(table)?.locate(anchor).ok()?;
+        Some((shard.clone(), state.clone()))
     }
 
     /// The effects of the rules on how a call is sent.
@@ -374,7 +377,11 @@ impl Core {
         let Some(entry) = map.table(table) else { return Ok(None) };
         let (shard, state) = entry.locate(anchor).map_err(|error| retries.last_word(error))?;
 
-        let place = ClientPlace { zone: self.options.zone.as_deref(), own_node: self.own_node.get().map(|own| own.id) };
+        let own_node = self.own_node.get().map(|own| own.id);
+        let endpoints = self.topologies.unlisted_endpoints(map);
+        let endpoints = if own_node.is_some() { endpoints.none() } else { endpoints };
+        let place = ClientPlace { zone: self.options.zone.as_deref(), own_node, endpoints };
+
         let nobody = || Error::new(Reason::NotReady, "the cluster's topology names no node: try again later");
         let (node, connection) = choose(map, shard, state, requirements, place, self.topologies.rules(), retries)
             .ok_or_else(|| retries.last_word(nobody()))?;
@@ -401,7 +408,8 @@ impl Core {
         }
     }
 
-    /// Fetches newer cluster maps until one contains the table, and selects the target from it.
+    /// Fetches newer cluster maps until one contains the table, and selects the target from it. Fails if a node confirms
+    /// that the table does not exist. A map alone does not prove that, because its node may lag or be cut off.
     async fn target_of_new_table(
         &self,
         table: &str,
@@ -410,30 +418,48 @@ impl Core {
         retries: &RetryState,
         deadline: Instant,
     ) -> Result<AttemptTarget> {
-        /// Number of fetches before the table counts as missing. One is not enough, because the node that responds may
-        /// lag behind.
-        const NODES: usize = 2;
-        for _ in 0..NODES {
+        loop {
             let seen = self.topologies.ended();
             self.topologies.newer(seen, deadline).await;
             if let Some(target) = self.target(table, anchor, requirements, retries)? {
                 return Ok(target);
             }
-        }
 
-        // A secured cluster leaves out the tables that this client may not see. A node can tell the two cases apart.
-        if self.options.tls.is_some()
-            && let Some(node) = self.topologies.connections().first()
-            && let Err(error) = Box::pin(node.describe_table(table, deadline)).await
-            && matches!(error.reason, Reason::PermissionDenied | Reason::Unauthenticated)
-        {
-            return Err(retries.last_word(error));
+            let cause = match self.exists(table, deadline).await {
+                Ok(false) => return Err(retries.no_such_table(table)),
+                Ok(true) => Error::new(Reason::NotReady, format!("the nodes do not serve \"{table}\" yet: try again")),
+                Err(error) if error.is_outage() => {
+                    let message = format!("no node can confirm that \"{table}\" exists: {}", error.message);
+                    Error { message, ..error }
+                }
+                // For example, a secured cluster leaves out the tables that this client may not see.
+                Err(error) => return Err(retries.last_word(error)),
+            };
+            if retries.is_late(self.clock.now()) {
+                return Err(retries.last_word(cause));
+            }
         }
-        Err(retries.no_such_table(table))
+    }
+
+    /// Asks one node whether the newest catalog has a table.
+    async fn exists(&self, table: &str, deadline: Instant) -> Result<bool> {
+        let node = self.topologies.connections().into_iter().next().expect("a client has an endpoint");
+        let request = v1::DescribeTableRequest { name: table.to_owned() };
+        let until = deadline.min(self.clock.now() + DESCRIBE_TIMEOUT);
+
+        match node.read_if_known(request, until).await {
+            Ok(described) => Ok(described.is_some()),
+            Err(error) if matches!(error.reason, Reason::UnknownTable | Reason::InvalidRequest) => Ok(false),
+            Err(error) => {
+                self.topologies.note_failure(&node, &error);
+                Err(error)
+            }
+        }
     }
 
     /// After a failed attempt, updates the routing state that all callers share.
     fn note(&self, error: &Error, target: &AttemptTarget) {
+        self.topologies.note_failure(&target.connection, error);
         match error.kind() {
             Kind::Redirect if error.reason == Reason::NotLeader => match error.leader {
                 Some(leader) if leader != target.node => {

@@ -7,21 +7,17 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 
-use parking_lot::Mutex;
 use tokio::sync::Notify;
 use trivet_base::keyspace::{ChangesCursor, Layout, ScanCursor, ShardMap, scanned_in_view};
-use trivet_base::runtime::Clock;
 use trivet_base::types::{
     ChangesRequest, ClusterId, Header, Level, NodeId, Result, ScanBounds, ScanRequest, ShardDescriptor, ShardId,
     TableId,
 };
-use trivet_wire::Credentials;
 use trivet_wire::admin::{TableDetails, Topology};
-use trivet_wire::channel::Meant;
 
 use crate::Connection;
 use crate::fallback::outage::Outages;
-use crate::routing::known_rules::KnownRules;
+use crate::routing::pool::ConnectionPool;
 use crate::snapshot::SnapshotTable;
 
 /// Value of `leader` when no leader is known. Operators number nodes upwards from 1, so no node has this id.
@@ -35,6 +31,8 @@ pub(crate) struct ClusterMap {
     pub(crate) revision: u64,
     pub(crate) level: Level,
     pub(crate) nodes: HashMap<NodeId, Connection>,
+    /// The client's endpoints that are not the address of a node.
+    pub(crate) unlisted_endpoints: Vec<String>,
     /// The zone of each node that has one.
     pub(crate) zones: HashMap<NodeId, String>,
     tables: BTreeMap<String, Arc<MappedTable>>,
@@ -64,19 +62,6 @@ pub(crate) struct ShardState {
     pub(crate) outages: Outages,
 }
 
-/// The client's connections by address. If a node has the address of an endpoint that the client was given, both share
-/// a connection. Connections are kept when the cluster map is replaced.
-pub(crate) struct ConnectionPool {
-    clock: Clock,
-    credentials: Credentials,
-    /// The id of the client's cluster, taken from the first map. Connections send it with each call. So if a node of
-    /// another cluster has taken over an address, it refuses the calls.
-    pub(crate) meant: Meant,
-    /// The rules that the nodes have sent.
-    pub(crate) rules: Arc<KnownRules>,
-    connections: Mutex<HashMap<Arc<str>, Connection>>,
-}
-
 /// The part of a request that determines its shard.
 #[derive(Clone, Copy)]
 pub(crate) enum Anchor<'a> {
@@ -88,38 +73,6 @@ pub(crate) enum Anchor<'a> {
     Page(&'a ScanRequest),
     /// The position at which this page of changes starts.
     Changes(&'a ChangesRequest),
-}
-
-impl ConnectionPool {
-    pub(crate) fn new(clock: Clock, credentials: Credentials) -> ConnectionPool {
-        ConnectionPool {
-            clock,
-            credentials,
-            meant: Meant::default(),
-            rules: Arc::default(),
-            connections: Mutex::default(),
-        }
-    }
-
-    pub(crate) fn connection(&self, address: &str) -> Connection {
-        let mut connections = self.connections.lock();
-        if let Some(connection) = connections.get(address) {
-            return connection.clone();
-        }
-
-        let address: Arc<str> = address.into();
-        let meant = self.meant.clone();
-        let rules = self.rules.clone();
-        let connection =
-            Connection::meant_for(meant, self.credentials.clone(), rules, address.clone(), self.clock.clone());
-        connections.insert(address, connection.clone());
-        connection
-    }
-
-    /// Drops all connections except those whose address satisfies `keep`.
-    fn retain(&self, keep: impl Fn(&str) -> bool) {
-        self.connections.lock().retain(|address, _| keep(address));
-    }
 }
 
 impl ClusterMap {
@@ -136,9 +89,10 @@ impl ClusterMap {
             topology.nodes.iter().map(|node| (node.id, pool.connection(&node.address))).collect();
         let zones = topology.nodes.iter().filter(|node| !node.zone.is_empty());
         let zones = zones.map(|node| (node.id, node.zone.clone())).collect();
-        pool.retain(|address| {
-            seeds.iter().any(|seed| seed == address) || topology.nodes.iter().any(|node| node.address == address)
-        });
+
+        let is_listed = |address: &str| topology.nodes.iter().any(|node| node.address == address);
+        let unlisted_endpoints = seeds.iter().filter(|seed| !is_listed(seed)).cloned().collect();
+        pool.retain(|address| seeds.iter().any(|seed| seed == address) || is_listed(address));
 
         let known = |shard| {
             before.into_iter().flat_map(|map| map.tables.values()).find_map(|table| table.states.get(&shard).cloned())
@@ -154,6 +108,7 @@ impl ClusterMap {
             revision: topology.revision,
             level: topology.level,
             nodes,
+            unlisted_endpoints,
             zones,
             tables,
         }

@@ -6,6 +6,7 @@
 //! 3. the replica that [`ReadFrom`] selects
 //! 4. any other replica of the shard, those on evacuated nodes last
 //! 5. any other node, which forwards the request
+//! 6. an endpoint that the topology does not list; while one is open, only nodes with open connections precede it
 //!
 //! An unhealthy node, or the node at which the previous attempt failed, is only used if no other is left. The choice
 //! does not affect correctness, because a replica answers only if it can prove the requested freshness.
@@ -14,6 +15,7 @@ use std::sync::atomic::Ordering;
 
 use trivet_base::types::{NodeId, ReadLevel, ShardDescriptor};
 
+use crate::routing::endpoints::{NODE_BEHIND_ENDPOINT, UnlistedEndpoints};
 use crate::routing::known_rules::KnownRules;
 use crate::routing::map::{ClusterMap, ShardState};
 use crate::routing::retry::RetryState;
@@ -33,12 +35,14 @@ pub(crate) struct Requirements {
 }
 
 /// Where a client runs.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy)]
 pub(crate) struct ClientPlace<'a> {
     /// The zone in the client's options.
     pub(crate) zone: Option<&'a str>,
     /// The node in whose process the client runs.
     pub(crate) own_node: Option<NodeId>,
+    /// The client's ways to the cluster besides the nodes' own addresses.
+    pub(crate) endpoints: UnlistedEndpoints<'a>,
 }
 
 /// Selects a node. None if the cluster map has no nodes.
@@ -47,12 +51,13 @@ pub(crate) fn choose(
     shard: &ShardDescriptor,
     state: &ShardState,
     requirements: Requirements,
-    ClientPlace { zone, own_node }: ClientPlace<'_>,
+    ClientPlace { zone, own_node, endpoints }: ClientPlace<'_>,
     rules: &KnownRules,
     retries: &RetryState,
 ) -> Option<(NodeId, Connection)> {
     let named = |node: NodeId| map.nodes.get(&node).map(|connection| (node, connection.clone()));
-    let is_usable = |target: &(NodeId, Connection)| retries.avoid != Some(target.0) && target.1.is_healthy();
+    let is_reachable = |connection: &Connection| connection.is_healthy() && !endpoints.bypass(connection);
+    let is_usable = |target: &(NodeId, Connection)| retries.avoid != Some(target.0) && is_reachable(&target.1);
 
     // A read goes to the leader, unless its level or the client's choice of replica allows others.
     let any_will_do = matches!(requirements.level, ReadLevel::Any | ReadLevel::MaxAge(_))
@@ -92,11 +97,16 @@ pub(crate) fn choose(
 
     // No replica is usable, so any other node must forward the request.
     let nodes = || map.nodes.iter().map(|(&node, connection)| (node, connection.clone()));
+    let endpoints = || endpoints.connections(taken).map(|connection| (NODE_BEHIND_ENDPOINT, connection));
+    let has_open_node = || map.nodes.values().any(Connection::is_open);
     nodes()
         .find(is_usable)
+        .or_else(|| endpoints().find(|target| target.1.is_healthy()))
         // No healthy node is left, except perhaps the one to avoid. Try that one if it is healthy, then the unhealthy
         // ones.
         .or_else(|| nodes().find(|target| target.1.is_healthy()))
+        .or_else(|| endpoints().find(|target| target.1.is_open()))
+        .or_else(|| endpoints().next().filter(|_| !has_open_node()))
         .or_else(|| replicas().find(|target| retries.avoid != Some(target.0)))
         .or(leader)
         .or_else(|| nodes().next())

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use arc_swap::{ArcSwapOption, Guard};
 use futures::StreamExt;
+use futures::future::join;
 use futures::stream::FuturesUnordered;
 use tokio::sync::{Notify, watch};
 use tokio_util::sync::CancellationToken;
@@ -14,8 +15,10 @@ use trivet_base::types::{ClusterId, Error, Reason, Result};
 use trivet_wire::Credentials;
 use trivet_wire::admin::Topology;
 
+use crate::routing::endpoints::{FailingEndpoints, UnlistedEndpoints};
 use crate::routing::known_rules::KnownRules;
-use crate::routing::map::{ClusterMap, ConnectionPool};
+use crate::routing::map::ClusterMap;
+use crate::routing::pool::ConnectionPool;
 use crate::{Connection, metrics};
 
 /// Timeout for the response of one node.
@@ -42,6 +45,7 @@ pub(crate) struct Topologies {
     /// The clock of all connections. It knows the newest version that the client has seen.
     pub(crate) clock: Clock,
     pool: ConnectionPool,
+    failing: FailingEndpoints,
     current: ArcSwapOption<ClusterMap>,
     /// Number of fetches that have ended, successful or not.
     ended: watch::Sender<u64>,
@@ -76,6 +80,7 @@ impl Topologies {
         let topologies = Arc::new(Topologies {
             seeds: seeds.to_vec(),
             pool: ConnectionPool::new(clock.clone(), credentials),
+            failing: FailingEndpoints::default(),
             clock,
             current: ArcSwapOption::empty(),
             ended: watch::Sender::new(0),
@@ -98,7 +103,8 @@ impl Topologies {
 
         let renewing = topologies.clone();
         runtime::spawn(async move {
-            renewing.closed.run_until_cancelled(renewing.renew()).await;
+            let replacing = renewing.failing.keep_replacing(&renewing.pool, &renewing.clock);
+            renewing.closed.run_until_cancelled(join(renewing.renew(), replacing)).await;
         });
         Ok(topologies)
     }
@@ -111,6 +117,29 @@ impl Topologies {
     /// The rules that the nodes have sent.
     pub(crate) fn rules(&self) -> &KnownRules {
         &self.pool.rules
+    }
+
+    /// The endpoints that this map does not list.
+    pub(crate) fn unlisted_endpoints<'a>(&'a self, map: &'a ClusterMap) -> UnlistedEndpoints<'a> {
+        UnlistedEndpoints::new(&map.unlisted_endpoints, &self.pool)
+    }
+
+    /// Notes a failed call. If it went through a load balancer, the client asks that for another node.
+    pub(crate) fn note_failure(&self, connection: &Connection, error: &Error) {
+        let address = connection.address();
+        if self.current().as_ref().is_some_and(|map| map.unlisted_endpoints.iter().any(|unlisted| unlisted == address))
+        {
+            self.failing.note(address, error);
+        }
+    }
+
+    /// Whether the last attempt to connect has failed for every node and endpoint.
+    pub(crate) fn is_disconnected(&self) -> bool {
+        let map = self.current();
+        map.as_ref().is_some_and(|map| {
+            map.nodes.values().all(Connection::is_down)
+                && self.unlisted_endpoints(map).connections(0).all(|endpoint| endpoint.is_down())
+        })
     }
 
     /// Number of fetches that have ended. Pass it to [`Topologies::newer`] to wait for a later one.
@@ -257,7 +286,10 @@ impl Topologies {
         all.sort_by(|one, two| one.address().cmp(two.address()));
         let turn = self.turn.fetch_add(1, Ordering::Relaxed) % all.len().max(1);
         all.rotate_left(turn);
-        all.sort_by_key(|connection| !connection.is_healthy());
+
+        // A client with an unlisted endpoint may be unable to reach the nodes' own addresses.
+        let prefers_open = map.as_ref().is_some_and(|map| !map.unlisted_endpoints.is_empty());
+        all.sort_by_cached_key(|connection| (!connection.is_healthy(), prefers_open && !connection.is_open()));
         all
     }
 }

@@ -400,7 +400,9 @@ fn shard_entry(
 
 /// The nodes that must get no replicas or no leaderships: they would refuse them, or pass them on again.
 fn faults(node: &Node, reports: &BTreeMap<NodeId, NodeReport>, inventory: &Inventory) -> Faults {
-    let must_not_lead = |report: &&NodeReport| report.disk.is_some() || node.clocks().is_wrong_on(report.node);
+    let must_not_lead = |report: &&NodeReport| {
+        report.disk.is_some() || node.clocks().is_wrong_on(report.node) || node.fitness().gives_way(report.node)
+    };
     let fit = reports.values().filter(|report| !must_not_lead(report)).map(|report| report.node);
     let outranked = outranked(&node.directory(), node.clock().wall_ms(), fit);
     Faults {

@@ -5,8 +5,9 @@
 //! 1. It probes the shards. If one has no majority, the change is refused before any request has paused.
 //! 2. It announces the change in the catalog. Nodes that know this revision hold the table's requests back.
 //! 3. Each shard raises its fence to that revision, which stops all other nodes. It then ends its transactions, and reports
-//!    the request ids that it has seen.
-//! 4. One write changes the name, ends the announcement, and stores these ids under the name.
+//!    the request ids that it has seen, and a version that its time has passed.
+//! 4. One write changes the name, ends the announcement, and stores these ids under the name. If the table gets the name
+//!    of another one, that name's history begins at the oldest of these versions.
 //!
 //! After a failure or an election, the leader only ends the announcement (`duties`). Step 4 depends on the announcement's
 //! version, so the two exclude each other.
@@ -101,7 +102,7 @@ pub async fn probe(node: &Node, names: &[ReleasedName]) -> Result<()> {
     FenceProgress::new(node, names, None).complete().await
 }
 
-/// Fences all shards of the announced tables, and adds their request ids to `fenced`.
+/// Fences all shards of the announced tables, and adds their reports to `fenced`.
 ///
 /// Errors: `NOT_ENOUGH_NODES`.
 pub async fn raise(node: &Node, fenced: &mut Fenced, unfenced: Unfenced) -> Result<()> {
@@ -117,8 +118,10 @@ pub async fn raise(node: &Node, fenced: &mut Fenced, unfenced: Unfenced) -> Resu
     let unknown = SeenRequests::all_before(node.clock().wall_ms());
     for (shard, _) in progress.missing(&node.directory()) {
         progress.requests.entry(shard.table).or_default().merge(&unknown);
+        progress.passed.insert(shard.table, Timestamp::ZERO);
     }
     fenced.requests = progress.requests;
+    fenced.passed = progress.passed;
     Ok(())
 }
 
@@ -131,6 +134,8 @@ struct FenceProgress<'a> {
     /// The end of each range that has answered, by its start.
     ranges: BTreeMap<Vec<u8>, Vec<u8>>,
     requests: BTreeMap<TableId, SeenRequests>,
+    /// The oldest [`FencedRange::passed`] of each table.
+    passed: BTreeMap<TableId, Timestamp>,
     /// The last error of each shard.
     errors: BTreeMap<ShardId, Error>,
 }
@@ -143,6 +148,7 @@ impl<'a> FenceProgress<'a> {
             fence,
             ranges: BTreeMap::new(),
             requests: BTreeMap::new(),
+            passed: BTreeMap::new(),
             errors: BTreeMap::new(),
         }
     }
@@ -183,9 +189,11 @@ impl<'a> FenceProgress<'a> {
             }
 
             match asking.next().await {
-                Some((Ok(FencedRange { start, end, requests, .. }), shard)) => {
+                Some((Ok(FencedRange { start, end, requests, passed, .. }), shard)) => {
                     self.ranges.insert(start, end);
                     self.requests.entry(shard.table).or_default().merge(&requests);
+                    let oldest = self.passed.entry(shard.table).or_insert(passed);
+                    *oldest = passed.min(*oldest);
                 }
                 Some((Err(error), shard)) => drop(self.errors.insert(shard.id, error)),
                 None => return,

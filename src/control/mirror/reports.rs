@@ -30,7 +30,13 @@ impl Control {
     pub fn mirror_schema(&self, known: Option<u64>) -> BoxFuture<'_, Result<MirrorSchema>> {
         Box::pin(async move {
             wait_for_newest(&self.node).await?;
-            Ok(self.node.directory().mirror_schema(known, self.node.clock().wall_ms()))
+            let mut schema = self.node.directory().mirror_schema(known, self.node.clock().wall_ms());
+
+            // Shards can serve before the catalog has recorded their recovery.
+            if let Some(recovery) = self.node.member().recovery() {
+                schema.recovered_ms = schema.recovered_ms.max(recovery.made_ms);
+            }
+            Ok(schema)
         })
     }
 }

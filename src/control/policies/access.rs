@@ -6,15 +6,15 @@ use std::time::Duration;
 
 use futures::future::{BoxFuture, join_all};
 use serde_json::json;
-use trivet_base::access::{Grant, Policy, PolicyChange, Token, User};
+use trivet_base::access::{Grant, Policy, PolicyChange, Renewal, Token, User};
 use trivet_base::catalog::change;
-use trivet_base::types::{Error, Reason, Result, Timestamp};
+use trivet_base::types::{Error, Level, Reason, Result, Timestamp};
 use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 use trivet_node::security::{CallerCount, CallersAsk, NewSecret, Permit, login_name, refusal_of_plaintext};
 use trivet_wire::access::{
     AccessChange, AccessList, AnonymousCaller, CallersResponse, GrantInfo, IssuedToken, LoginRequest, NewToken,
-    UserChange,
+    TokenRenewal, UserChange,
 };
 use trivet_wire::admin::AccessEntry;
 
@@ -25,6 +25,8 @@ use crate::requests::ask_leader;
 
 /// How long the token of a login lasts.
 pub const LOGIN_LASTS: Duration = Duration::from_secs(12 * 3_600);
+/// How long the old secrets of a renewed token stay valid, unless the caller chooses: one day.
+const OVERLAP_MS_DEFAULT: u64 = 86_400_000;
 /// How every hash of a password begins: the algorithm and its costs. A hash with higher costs would let one login take
 /// all memory of a node.
 const PASSWORD_HASH_START: &str = "$argon2id$v=19$m=19456,t=2,p=1$";
@@ -39,6 +41,15 @@ pub struct AccessAsk(PolicyChange);
 
 impl Question for AccessAsk {
     const KIND: &'static str = "access";
+    type Answer = Timestamp;
+}
+
+/// A request between nodes to give a token a new secret.
+#[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
+pub struct RenewalAsk(Renewal);
+
+impl Question for RenewalAsk {
+    const KIND: &'static str = "renew_token";
     type Answer = Timestamp;
 }
 
@@ -110,6 +121,7 @@ pub async fn change_access(node: &Node, caller: &Permit, change: AccessChange) -
             (issued, token) = issue(node, &name, lasts_ms);
             PolicyChange::CreateToken(name, Token { roles, ..token })
         }
+        AccessChange::RenewToken(renewal) => return renew_token(node, renewal).await,
         AccessChange::RevokeToken(name) => PolicyChange::RevokeToken(name),
         AccessChange::Enforce(on) => {
             if on {
@@ -121,6 +133,30 @@ pub async fn change_access(node: &Node, caller: &Permit, change: AccessChange) -
     };
 
     change_policy(node, change).await.map(|()| issued)
+}
+
+async fn renew_token(node: &Node, request: TokenRenewal) -> Result<IssuedToken> {
+    let TokenRenewal { name, lasts_ms, overlap_ms } = request;
+    wait_for_newest(node).await?;
+    let directory = node.directory();
+    // A leader of an older build would not know the request.
+    directory.level().level.require(Level::OWNERS, "renewals of tokens")?;
+
+    let lifetime_ms = |token: &Token| Some(token.expires_ms?.saturating_sub(token.created_ms));
+    let lasts_ms = lasts_ms.or_else(|| directory.policy().tokens.get(&name).and_then(lifetime_ms));
+    let (issued, secret) = issue(node, &name, lasts_ms);
+
+    let renewal = Renewal { name, secret, overlap_ms: overlap_ms.unwrap_or(OVERLAP_MS_DEFAULT) };
+    let revision = ask_leader(node, &RenewalAsk(renewal)).await?;
+    wait_until_known(node, revision).await;
+    Ok(issued)
+}
+
+/// Writes the new secret of a token, on the leader of shard 0.
+pub async fn renew_token_here(writer: &CatalogWriter, RenewalAsk(renewal): RenewalAsk) -> Result<Timestamp> {
+    let now_ms = writer.node().clock().wall_ms();
+    writer.write_if_due(|directory| change::renew_token(directory, &renewal, now_ms)).await?;
+    Ok(writer.revision())
 }
 
 /// All roles, users and tokens, with their hashes. Reads the newest catalog, so that no revoked token is among them.

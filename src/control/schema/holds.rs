@@ -75,6 +75,11 @@ pub async fn hold_here(writer: &CatalogWriter, request: HoldAsk) -> Result<Times
     Ok(writer.revision())
 }
 
+/// The time of the data in the last complete backup, in milliseconds since 1970. 0 if none is known.
+pub fn last_backup_ms(directory: &Directory) -> u64 {
+    directory.holds().find(|(name, _)| *name == HoldRow::LAST_BACKUP).map_or(0, |(_, hold)| hold.from.millis())
+}
+
 /// A note for each place whose next backup is overdue.
 pub fn notes(directory: &Directory, now_ms: u64) -> Vec<String> {
     let overdue = directory.holds().filter(|(_, hold)| hold.awaits_next && hold.until_ms <= now_ms);

@@ -9,7 +9,7 @@ use trivet_base::catalog::change::{self, Creation, LocalityChange, REPLICATION_D
 use trivet_base::catalog::{Directory, HistoryRow, NodeState, TableEntry};
 use trivet_base::runtime::{Attempts, Instant};
 use trivet_base::types::{
-    Edition, Error, NodeId, Partitioning, Reason, Result, ShardDescriptor, ShardId, TableDescriptor, TableId,
+    Edition, Error, Level, NodeId, Partitioning, Reason, Result, ShardDescriptor, ShardId, TableDescriptor, TableId,
     Timestamp, ViewDescriptor,
 };
 use trivet_node::Node;
@@ -351,7 +351,10 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
     let created = writer
         .change(|directory| {
             let created = if is_time_known { node.member().clock().stamp() } else { Timestamp::ZERO };
-            let history = HistoryRow { created, replaces: request.empties };
+            // Behind a fence, the creation dates a truncation exactly. The row's version does not: the catalog's time
+            // may be ahead.
+            let is_dated = is_time_known && directory.level().level >= Level::FENCES;
+            let history = HistoryRow { created, replaces: request.empties && !is_dated };
             let Creation { table, shards, write } = build(directory)?.dated(history);
             Ok(Some(((table, shards), write)))
         })

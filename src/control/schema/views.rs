@@ -34,7 +34,7 @@ impl Control {
     /// `replace`, the new view is built as `NAME.next` and takes the place of the view called `NAME` when it is ready.
     ///
     /// Errors: `INVALID_REQUEST` for an invalid definition, `TABLE_EXISTS`, `UNKNOWN_TABLE` for a missing source or if
-    /// there is no view to replace.
+    /// there is no view to replace, `REFUSED_BY_RULE` if a full quota would count the view.
     pub fn create_view(&self, request: NewView) -> BoxFuture<'_, Result<ViewDetails>> {
         Box::pin(create_view(&self.node, request, None, None))
     }
@@ -75,6 +75,12 @@ pub async fn create_view(
     let view = directory.table_by_name(&definition.name).and_then(|entry| entry.descriptor.view.as_ref());
     // An existing view can be rebuilt even if not all nodes know the functions that it calls.
     let is_known = request.replace && view.is_some_and(|view| view.definition == definition.to_json());
+    let follows_primary = directory.mirror().is_some_and(|row| !row.is_primary());
+    if !is_known && !follows_primary {
+        // View maintenance ignores quotas, so a new view could grow the tables of a full one without bound.
+        node.rules().known().quota_refusal(&definition.name, node.clock().wall_ms()).map_or(Ok(()), Err)?;
+    }
+
     let edition = original.unwrap_or_else(|| directory.edition());
     let level = directory.level().level;
     let checked = on_view_thread(move || {

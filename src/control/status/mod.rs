@@ -106,6 +106,7 @@ pub async fn status(node: &Node) -> ClusterStatus {
         match reports.get(&id) {
             Some(report) => findings.extend(problems::of_node(report)),
             None if recovery::is_given_up(&directory, id) => findings.push(problems::node_given_up(id)),
+            None if reports.values().any(|report| has_broken_link(report, id)) => {}
             None => findings.push(problems::node_down(id)),
         }
     }
@@ -161,6 +162,11 @@ pub async fn status(node: &Node) -> ClusterStatus {
         tables,
         system,
     }
+}
+
+/// Whether a report says that its node cannot reach `other`, although a third node can.
+fn has_broken_link(report: &trivet_node::NodeReport, other: NodeId) -> bool {
+    report.problems.iter().any(|problem| problem.code == ProblemCode::NodeDown.as_str() && problem.node == Some(other))
 }
 
 /// Describes shard 0, and the other shards by table. Records their problems in `of_shards`.

@@ -11,7 +11,7 @@ use trivet_base::catalog::Directory;
 use trivet_base::runtime::{sleep, spawn};
 use trivet_base::types::{NodeId, Problem, ProblemCode, ReplicaRole, ShardDescriptor, ShardId};
 use trivet_node::membership::Bootstrap;
-use trivet_node::monitor::metrics::show_problems;
+use trivet_node::monitor::metrics::{show_last_backup, show_problems};
 use trivet_node::{Node, NodeReport, ShardReport};
 
 use crate::handle::Control;
@@ -42,6 +42,7 @@ pub async fn run(node: Arc<Node>) {
             sleep(SHOW_EVERY).await;
             let (of_links, (of_mirror, _)) = futures::join!(links::problems(&node), mirror::findings(&node));
             show_problems(&[problems_seen_here(&node), of_links, of_mirror].concat());
+            show_last_backup(holds::last_backup_ms(&node.directory()));
         }
     };
     node.member().life().run_until_stopping(show).await;
@@ -108,6 +109,8 @@ pub fn problems_in_catalog(node: &Node, directory: &Directory) -> Vec<Problem> {
     problems.extend(zones::critical(directory));
     let overdue = holds::notes(directory, node.clock().wall_ms());
     problems.extend(overdue.into_iter().map(|note| Problem::new(ProblemCode::BackupOverdue, note)));
+    let in_force = directory.rules().filter(|(_, rule)| rule.is_on(node.clock().wall_ms()));
+    problems.extend(in_force.filter_map(|(name, rule)| rule.quota_problem(name)));
 
     for table in directory.tables().map(|entry| &entry.descriptor) {
         if table.view.as_ref().is_some_and(|view| view.rebuilding) {

@@ -226,6 +226,19 @@ fn a_table_is_empty_as_of_its_creation_although_its_leader_has_a_slow_clock() {
 }
 
 #[test]
+fn a_rollback_to_the_creation_deletes_the_rows_of_a_leader_with_a_slow_clock() {
+    let (house, leader, _) = House::with_one_shard();
+    let created = house.date_ahead(house.shard_of("k").table, Duration::from_secs(30));
+    // The reconciler passes the new date on to the replica.
+    pass(Duration::from_secs(2));
+    assert!(house.put("k", "v".to_owned(), None).body.timestamp > created);
+
+    let operations = vec![Operation { key: "k".into(), action: Action::Rollback { to: created } }];
+    house.execute(leader, Request::Write(Write { operations, ..Write::default() })).expect("rolled back");
+    assert_eq!(house.read(leader, "k", ReadLevel::Linearizable).expect("read").body, None);
+}
+
+#[test]
 fn an_idle_shard_passes_no_expiry_of_a_live_row() {
     const TTL_MS: u64 = 600_000;
     let (house, leader, _) = House::with_one_shard();

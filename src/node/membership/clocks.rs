@@ -7,6 +7,10 @@
 //! which time is right. A node whose machine clock differs from the majority's reports this and transfers its
 //! leaderships (`replicas`). While it still leads, it stamps versions with the time of the majority.
 //!
+//! A node that has just started has no time to continue from. If its clock differs from those that answer and no
+//! majority decides, as with two of three nodes, its time is contested. Its shards then log nothing (`Shard::enqueue`),
+//! so no value expires, no history is trimmed and no shard's time advances.
+//!
 //! A member reports its wall clock, in milliseconds, in the response to an identity request. The clock is assumed to
 //! have been read in the middle of the round trip, whose duration is limited by [`ASK_TIMEOUT`]. Nodes of older
 //! releases do not report their clock. For them, the `date` header of the gRPC response is used, which is precise to a
@@ -28,18 +32,22 @@ use arc_swap::ArcSwap;
 use bytes::Bytes;
 use futures::future::join_all;
 use parking_lot::Mutex;
+use tokio::sync::OnceCell;
+use trivet_base::catalog::Directory;
 use trivet_base::limits::{ClockJudge, Clocks, Judgement, NEW_TIME_AFTER, apart, clocks_agree};
 use trivet_base::runtime::{Attempts, lead_of, sleep, timeout};
-use trivet_base::types::{Error, NodeId, Reason, Result};
+use trivet_base::types::{Error, NodeId, Reason, Result, TimeTrust, Timestamp};
 
 use super::member::Member;
-use super::metrics;
+use super::{catalog_cache, metrics};
 use crate::peers::To;
 use crate::peers::ask::{self, IdentityAnswer, Introduction, Question};
 
 /// Interval between comparisons of the clocks. The answers also show that idle nodes are alive, so together with
 /// [`ASK_TIMEOUT`] it must be shorter than the three seconds for which a node counts as alive.
 const ASK_EVERY: Duration = Duration::from_secs(2);
+/// The interval while this node cannot rely on its time, and therefore refuses writes.
+const ASK_UNTRUSTED_EVERY: Duration = Duration::from_millis(250);
 /// Timeout of a request for a member's clocks. The largest error of a comparison is half of this time.
 const ASK_TIMEOUT: Duration = Duration::from_millis(500);
 
@@ -52,6 +60,8 @@ pub struct MemberClocks {
     member: Arc<Member>,
     judge: Mutex<ClockJudge>,
     last: ArcSwap<ClockComparison>,
+    /// The other members in the stored catalog, with their addresses. The catalog cache is empty until the replicas run.
+    stored_members: OnceCell<Vec<(NodeId, String)>>,
 }
 
 /// The result of one comparison of the clocks.
@@ -64,19 +74,27 @@ pub struct ClockComparison {
     /// Whether the machine clocks of a majority of the members differ from the time that this node stamps versions
     /// with.
     disputed: bool,
+    /// Whether this node has no time to rely on, because the clocks that answer differ.
+    contested: bool,
     /// The members whose clocks are wrong, each with the milliseconds by which its clock is ahead. The clocks are
     /// compared with the majority's time or, if there is no majority, with this machine's clock.
     others: BTreeMap<NodeId, i64>,
 }
 
 impl ClockComparison {
-    fn from_judgement(machine: i64, others: &BTreeMap<NodeId, Clocks>, judgement: &Judgement) -> ClockComparison {
+    fn from_judgement(
+        machine: i64,
+        others: &BTreeMap<NodeId, Clocks>,
+        judgement: &Judgement,
+        trust: TimeTrust,
+    ) -> ClockComparison {
         let right = judgement.agreed.unwrap_or(machine);
         let wrong = others.iter().filter(|(_, clocks)| !clocks_agree(clocks.machine, right));
         ClockComparison {
             off_ms: judgement.agreed.map(|agreed| machine.saturating_sub(agreed)),
             set_ms: machine.saturating_sub(judgement.kept),
             disputed: judgement.disputed,
+            contested: trust == TimeTrust::Contested,
             others: wrong.map(|(&node, clocks)| (node, clocks.machine.saturating_sub(right))).collect(),
         }
     }
@@ -102,13 +120,19 @@ impl ClockComparison {
             )),
             None if !self.others.is_empty() => {
                 let (node, off) = self.others.first_key_value()?;
+                let effect = if self.contested { ", so this node writes nothing" } else { "" };
                 Some(format!(
-                    "the clock of node {} is {} the clock of this node, and no majority of members says which is right; \
+                    "the clock of node {} is {} the clock of this node, and no majority of members says which is right{effect}; \
                      correct the wrong one and keep both synchronized",
                     node.0,
                     apart(*off)
                 ))
             }
+            None if self.contested => Some(
+                "the clocks of the members differed, and no majority has said which is right, so this node writes nothing; \
+                 correct the wrong clock and start the other nodes"
+                    .to_owned(),
+            ),
             None if !agrees => Some(format!(
                 "the clock was set and is {} the time of this cluster, and too few members respond to say which is right: new \
                  versions keep the time of this cluster; check the clock",
@@ -122,7 +146,7 @@ impl ClockComparison {
 impl MemberClocks {
     /// Creates a `MemberClocks` that has not compared any clocks yet.
     pub fn new(member: Arc<Member>) -> MemberClocks {
-        MemberClocks { member, judge: Mutex::default(), last: ArcSwap::default() }
+        MemberClocks { member, judge: Mutex::default(), last: ArcSwap::default(), stored_members: OnceCell::new() }
     }
 
     /// Whether this machine's clock differs from the majority's.
@@ -136,10 +160,10 @@ impl MemberClocks {
         last.off_ms.is_some() && last.others.contains_key(&node)
     }
 
-    /// Fails if this machine's clock differs from the majority's. The error says by how much, and what to do.
+    /// Fails if this machine's clock differs from the majority's, or is contested. The error says by how much, and what to do.
     pub fn check(&self) -> Result<()> {
         let last = self.last.load();
-        match last.problem().filter(|_| last.is_wrong()) {
+        match last.problem().filter(|_| last.is_wrong() || last.contested) {
             Some(problem) => Err(Error::new(Reason::NotReady, problem)),
             None => Ok(()),
         }
@@ -167,7 +191,7 @@ impl MemberClocks {
             }
             if !attempts.wait_for_next().await {
                 return tracing::warn!(
-                    "no majority of the members agrees on the time: new writes are stamped with the time of this machine; synchronize the clocks of all nodes"
+                    "no majority of the members agrees on the time: this node writes only if most nodes that answer agree with its clock; start the other nodes and synchronize their clocks"
                 );
             }
         }
@@ -176,17 +200,22 @@ impl MemberClocks {
     /// Requests the clocks of the other members, and adjusts the time that this node stamps versions with.
     async fn compare(&self) {
         let Some(keeper) = self.member.clock().keeper() else { return };
-        let addresses = self.addresses_of_others();
+        let addresses = self.addresses_of_others().await;
         let asked = addresses.iter().map(|(address, &node)| self.clocks_at(address, node));
         let answers: BTreeMap<NodeId, Clocks> = join_all(asked).await.into_iter().flatten().collect();
 
         let others: Vec<Clocks> = answers.values().copied().collect();
         let machine = lead_of(self.member.clock().machine_ms());
         let before = keeper.lead();
-        let judgement =
-            self.judge.lock().judge((machine, before), &others, addresses.len() + 1, self.member.clock().now());
-        keeper.set_lead(judgement.kept);
-        keeper.set_disputed(judgement.disputed);
+        let (judgement, trust) = {
+            // The lock keeps two comparisons from mixing their results.
+            let mut judge = self.judge.lock();
+            let judgement = judge.judge((machine, before), &others, addresses.len() + 1, self.member.clock().now());
+            keeper.set_lead(judgement.kept);
+            keeper.set_disputed(judgement.disputed);
+            keeper.set_trust(judge.trust());
+            (judgement, judge.trust())
+        };
         if !clocks_agree(before, judgement.kept) {
             let moved = apart(judgement.kept.saturating_sub(before));
             tracing::warn!(
@@ -194,7 +223,7 @@ impl MemberClocks {
             );
         }
 
-        let now = ClockComparison::from_judgement(machine, &answers, &judgement);
+        let now = ClockComparison::from_judgement(machine, &answers, &judgement, trust);
         if let Some(off_ms) = now.off_ms {
             ::metrics::gauge!(metrics::CLOCK_OFFSET).set(off_ms as f64 / 1e3);
         }
@@ -222,16 +251,33 @@ impl MemberClocks {
         self.member.clock().keeper().is_none() || self.confirmed_wall_ms().is_some()
     }
 
-    /// The addresses of the other members, each with the node that the catalog expects there. If the catalog does not
-    /// list this node yet, they come from the node's start options.
-    fn addresses_of_others(&self) -> BTreeMap<String, Option<NodeId>> {
+    /// The addresses of the other members, each with the node that the catalog expects there. Until the catalog cache
+    /// lists this node, they come from the start options or the stored catalog, whichever names more. Otherwise a node
+    /// that has founded its cluster alone would confirm its own clock.
+    async fn addresses_of_others(&self) -> BTreeMap<String, Option<NodeId>> {
+        let address_of = |node, listed: &String| self.member.peers().address(node).unwrap_or_else(|| listed.clone());
         let directory = self.member.directory();
-        if directory.node(self.member.id()).is_none() {
-            return self.member.given().into_iter().map(|given| (given.address, None)).collect();
+        if directory.node(self.member.id()).is_some() {
+            let others = directory.nodes().filter(|row| row.id != self.member.id());
+            return others.map(|row| (address_of(row.id, &row.address), Some(row.id))).collect();
         }
-        let others = directory.nodes().filter(|row| row.id != self.member.id());
-        let peers = self.member.peers();
-        others.map(|row| (peers.address(row.id).unwrap_or_else(|| row.address.clone()), Some(row.id))).collect()
+
+        let stored = self.stored_members.get_or_init(|| self.read_stored_members()).await;
+        let given = self.member.given();
+        if stored.len() > given.len() {
+            return stored.iter().map(|(node, listed)| (address_of(*node, listed), None)).collect();
+        }
+        given.into_iter().map(|given| (given.address, None)).collect()
+    }
+
+    /// The other members in the stored catalog, without those that a recovery has given up.
+    async fn read_stored_members(&self) -> Vec<(NodeId, String)> {
+        let catalog = catalog_cache::read(&self.member, Timestamp::MAX).await.unwrap_or_else(|_| Directory::empty());
+        let is_lost = |address: &String| {
+            self.member.recovery().is_some_and(|recovery| recovery.lost.iter().any(|lost| lost.address == *address))
+        };
+        let others = catalog.nodes().filter(|row| row.id != self.member.id() && !is_lost(&row.address));
+        others.map(|row| (row.id, row.address.clone())).collect()
     }
 
     /// Requests the clocks of the member at an address, for at most [`ASK_TIMEOUT`].
@@ -278,7 +324,8 @@ pub async fn run(clocks: Arc<MemberClocks>) {
         let _ = timeout(ASK_EVERY, catalog.changed()).await;
         loop {
             clocks.compare().await;
-            sleep(ASK_EVERY).await;
+            let is_trusted = clocks.member.clock().trust() == TimeTrust::Trusted;
+            sleep(if is_trusted { ASK_EVERY } else { ASK_UNTRUSTED_EVERY }).await;
         }
     };
     clocks.member.life().run_until_stopping(watch).await;

@@ -29,7 +29,7 @@ pub enum FenceStep {
     Probe,
     /// It raises the fence.
     Raise(Timestamp),
-    /// It raises the fence, waits for the shard's transactions, and reports its requests.
+    /// It advances the shard's time, raises the fence, waits for the shard's transactions, and reports its requests.
     Settle(Timestamp),
 }
 
@@ -43,6 +43,10 @@ pub struct FencedRange {
     pub end: Vec<u8>,
     /// The request ids of the range. Empty unless the step was [`FenceStep::Settle`].
     pub requests: SeenRequests,
+    /// A version that the range's time has passed, so none of its later responses names an earlier one. Zero unless the
+    /// step was [`FenceStep::Settle`], and from builds up to 0.5.0.
+    #[serde(default)]
+    pub passed: Timestamp,
 }
 
 impl Question for FenceAsk {
@@ -57,14 +61,21 @@ impl Member {
         let state = shard.state();
 
         let mut requests = SeenRequests::default();
+        let mut passed = Timestamp::ZERO;
         match question.step {
             FenceStep::Probe => shard.confirm(deadline).await?,
             FenceStep::Raise(fence) => shard.raise_fence(state.epoch, fence, deadline).await?,
             FenceStep::Settle(fence) => {
+                // The responses of a view with cuts name its last cut, which may be older than the fence.
+                if self.directory().descriptor(state.table).is_some_and(|table| !table.has_cuts()) {
+                    // Either time may be ahead. The fence comes second, because it detects a split in between.
+                    passed = fence.min(self.clock().stamp());
+                    shard.pass(passed, deadline).await?;
+                }
                 shard.raise_fence(state.epoch, fence, deadline).await?;
                 requests = shard.settle_behind_fence(state.epoch, self.clock().now() + SETTLE_TIMEOUT).await?;
             }
         }
-        Ok(FencedRange { start: state.start.to_vec(), end: state.end.to_vec(), requests })
+        Ok(FencedRange { start: state.start.to_vec(), end: state.end.to_vec(), requests, passed })
     }
 }

@@ -1,6 +1,7 @@
 //! This node as a member of its cluster. All higher modules reach the node's storage, replicas and connections through
 //! [`Member`].
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
 use arc_swap::ArcSwap;
@@ -32,6 +33,8 @@ pub struct Member {
     replicas: Registry,
     directory: ArcSwap<Directory>,
     directory_changed: watch::Sender<Timestamp>,
+    /// See [`Member::has_loaded_catalog`].
+    has_loaded_catalog: AtomicBool,
     life: Lifecycle,
     damage: Arc<Damage>,
     pub(super) feed_times: FeedTimes,
@@ -41,7 +44,7 @@ pub struct Member {
 
 trivet_base::thread_safe!(
     Member: options, incarnation, identity, recovery, engine, peers, replicas, directory, directory_changed, life,
-    damage, feed_times, view_boards, leader_hints
+    damage, feed_times, view_boards, leader_hints, has_loaded_catalog
 );
 
 impl Member {
@@ -65,6 +68,7 @@ impl Member {
             replicas: Registry::default(),
             directory: ArcSwap::from_pointee(Directory::empty()),
             directory_changed: watch::Sender::new(Timestamp::ZERO),
+            has_loaded_catalog: AtomicBool::new(false),
             life: Lifecycle::default(),
             feed_times: FeedTimes::default(),
             view_boards: WorkerBoards::default(),
@@ -152,9 +156,20 @@ impl Member {
         self.peers.is_alive(node)
     }
 
-    /// This node's catalog cache.
+    /// This node's catalog cache. It is empty or partial until [`Member::has_loaded_catalog`].
     pub fn directory(&self) -> Arc<Directory> {
         self.directory.load_full()
+    }
+
+    /// Whether the catalog cache has been at least as new as this node's membership. Before that, it says nothing about
+    /// the cluster: a node that has restarted has not read it yet, and a new node replays its older states.
+    pub fn has_loaded_catalog(&self) -> bool {
+        self.has_loaded_catalog.load(Ordering::Acquire)
+    }
+
+    /// Whether this state of the catalog lists this node with its present data directory.
+    pub(crate) fn is_listed_in(&self, directory: &Directory) -> bool {
+        directory.node(self.id()).is_some_and(|row| row.incarnation == self.incarnation)
     }
 
     /// Reports the revision of each update of the catalog cache.
@@ -176,7 +191,10 @@ impl Member {
         for row in directory.nodes() {
             self.peers.set_address(row.id, &row.address);
         }
+
+        let is_listed = self.is_listed_in(&directory);
         self.directory.store(directory);
+        self.has_loaded_catalog.fetch_or(is_listed, Ordering::Release);
         self.directory_changed.send_replace(revision);
     }
 

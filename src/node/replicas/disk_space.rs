@@ -4,9 +4,10 @@
 //! If the disk were full, the node would have to stop, because it must not acknowledge what it cannot write. So the
 //! node checks the free space every [`CHECK_INTERVAL`] and reacts earlier, at two thresholds.
 //! - *Little* space (less than the engine's reserve): the node transfers its leaderships to nodes with enough space,
-//!   and refuses writes with `DISK_FULL` where it still leads.
+//!   and refuses writes with `DISK_FULL` where it still leads. Deletions pass, because they free space later.
 //! - *None* (less than half the reserve): the node also refuses log entries and snapshots, if the other voters have a
-//!   majority without it. Its replicas lag and catch up later; heartbeats, votes and reads continue.
+//!   majority without it. Its replicas lag and catch up later; heartbeats, votes and reads continue. Without such a
+//!   majority, the node would have to store deletions too, so its leaders refuse them.
 //!
 //! The catalog still accepts writes in both cases, so that the operator can drop tables to free disk space. The node
 //! returns to normal automatically when there is enough space again.
@@ -26,10 +27,11 @@ use futures::future::join_all;
 use parking_lot::Mutex;
 use trivet_base::limits::{FreeSpace, Reserve};
 use trivet_base::runtime::{Instant, sleep, spawn_blocking};
-use trivet_base::types::{Error, NodeId, Reason, Result, ShardId};
+use trivet_base::types::{Action, Error, NodeId, Reason, Result, ShardId, Write};
 use trivet_shard::Shard;
 use trivet_storage::RESERVE_BYTES;
 
+use super::fitness::Fitness;
 use super::handover::Handover;
 use super::metrics;
 use crate::membership::{Member, MemberClocks};
@@ -70,6 +72,21 @@ impl Question for FreeSpaceAsk {
     type Answer = bool;
 }
 
+/// A [`FreeSpaceAsk`] as this build sends it. Nodes up to 0.5.0 neither send nor read the further field.
+#[derive(serde::Serialize, serde::Deserialize)]
+pub(crate) struct FreeSpaceNotice {
+    node: NodeId,
+    enough: bool,
+    /// Whether the node has at least half of its reserve left.
+    #[serde(default)]
+    stores_deletions: bool,
+}
+
+impl Question for FreeSpaceNotice {
+    const KIND: &'static str = FreeSpaceAsk::KIND;
+    type Answer = bool;
+}
+
 /// The free disk space of this node, and what other nodes have reported about theirs.
 pub struct DiskSpace {
     member: Arc<Member>,
@@ -88,6 +105,8 @@ pub struct DiskSpace {
 /// A report of another node about its free disk space.
 struct FreeSpaceReport {
     enough: bool,
+    /// When the node last reported that it can store deletions, unless it has revoked that.
+    stores_deletions_at: Option<Instant>,
     at: Instant,
 }
 
@@ -126,7 +145,8 @@ impl DiskSpace {
 
     fn note(&self, node: NodeId, enough: bool, now: Instant) {
         let mut others = self.others.lock();
-        others.insert(node, FreeSpaceReport { enough, at: now });
+        let stores_deletions_at = others.get(&node).and_then(|report| report.stores_deletions_at);
+        others.insert(node, FreeSpaceReport { enough, stores_deletions_at, at: now });
         self.any_other_lacks.store(others.values().any(|report| !report.enough), Ordering::Relaxed);
     }
 
@@ -165,10 +185,10 @@ impl DiskSpace {
             return Ok(());
         }
         let free = self.free.load(Ordering::Relaxed) >> 20;
-        let reserve = self.reserve_bytes >> 20;
+        let needed = self.reserve.recovered_at() >> 20;
         Err(Error::new(
             Reason::DiskFull,
-            format!("{NEARLY_FULL}: {free} MiB are free, {reserve} MiB are needed; free some disk space"),
+            format!("{NEARLY_FULL}: {free} MiB are free, {needed} MiB are needed; free some disk space"),
         ))
     }
 
@@ -199,6 +219,23 @@ impl DiskSpace {
                 self.member.name_shard(shard.id())
             ),
         ))
+    }
+
+    /// Whether a shard led here lacks the disk space for writes, while all its voters can still store deletions.
+    fn has_space_only_for_deletions(&self, shard: &Shard) -> bool {
+        let is_short = match self.level() {
+            FreeSpace::None => return false,
+            FreeSpace::Little => true,
+            FreeSpace::Enough => self.any_other_lacks.load(Ordering::Relaxed),
+        };
+
+        let now = self.member.clock().now();
+        let stores_deletions = |node: NodeId| {
+            let reported_at = || self.others.lock().get(&node).and_then(|report| report.stores_deletions_at);
+            !self.lacks(node, now)
+                || reported_at().is_some_and(|at| now.saturating_duration_since(at) < REPORT_VALID_FOR)
+        };
+        is_short && shard.group().status().voters.into_values().all(stores_deletions)
     }
 
     /// Whether this node refuses entries and snapshots of a shard. It does so if its disk is full and the other voters
@@ -234,6 +271,42 @@ impl DiskSpace {
     pub fn answer(&self, report: FreeSpaceAsk) -> bool {
         self.note(report.node, report.enough, self.member.clock().now());
         self.level() == FreeSpace::Enough
+    }
+
+    /// Like [`DiskSpace::answer`], and records whether the other node can store deletions.
+    pub(crate) fn answer_notice(&self, notice: FreeSpaceNotice) -> bool {
+        let FreeSpaceNotice { node, enough, stores_deletions } = notice;
+        let answer = self.answer(FreeSpaceAsk { node, enough });
+        if let Some(report) = self.others.lock().get_mut(&node) {
+            report.stores_deletions_at = stores_deletions.then_some(report.at);
+        }
+        answer
+    }
+}
+
+impl Fitness {
+    /// Like [`Fitness::refuse_write`], for a batch or a part of a transaction. If it only deletes, it may use half of the
+    /// reserve of disk space.
+    pub(crate) fn refuse_batch(&self, shard: &Shard, write: &Write) -> Result<()> {
+        let only_deletes = write.operations.iter().all(|operation| operation.action == Action::Delete);
+        if only_deletes { self.refuse_deletion(shard) } else { self.refuse_write(shard) }
+    }
+
+    /// Like [`Fitness::refuse_write`], for view maintenance. A view that is ready must follow the deletions in its
+    /// sources, or its fresh reads would fail.
+    pub(crate) fn refuse_view_update(&self, shard: &Shard) -> Result<()> {
+        let space = self.space();
+        let is_ready = || {
+            let directory = space.member.directory();
+            let view = directory.descriptor(shard.state().table).and_then(|table| table.view.as_ref());
+            view.is_some_and(|view| view.ready && !view.rebuilding)
+        };
+        if space.has_space_only_for_deletions(shard) && is_ready() { Ok(()) } else { self.refuse_write(shard) }
+    }
+
+    /// Like [`Fitness::refuse_write`], for a write that only deletes.
+    pub(crate) fn refuse_deletion(&self, shard: &Shard) -> Result<()> {
+        if self.space().has_space_only_for_deletions(shard) { Ok(()) } else { self.refuse_write(shard) }
     }
 }
 
@@ -287,7 +360,7 @@ async fn check_free_space(space: &DiskSpace, last_report: &mut Option<Instant>) 
         return;
     }
 
-    if last_report.is_none_or(|last| now.saturating_duration_since(last) >= REPORT_EVERY) {
+    if free_space != before || last_report.is_none_or(|last| now.saturating_duration_since(last) >= REPORT_EVERY) {
         *last_report = Some(now);
         send_reports(space, free_space).await;
     }
@@ -299,7 +372,8 @@ async fn send_reports(space: &DiskSpace, free_space: FreeSpace) {
     let voters =
         space.member.replicas().groups().into_iter().flat_map(|shard| shard.group().status().voters.into_values());
     let others: BTreeSet<NodeId> = voters.filter(|&other| other != space.member.id()).collect();
-    let question = FreeSpaceAsk { node: space.member.id(), enough: free_space == FreeSpace::Enough };
+    let enough = free_space == FreeSpace::Enough;
+    let question = FreeSpaceNotice { node: space.member.id(), enough, stores_deletions: free_space != FreeSpace::None };
 
     let peers = space.member.peers();
     let sent = others.iter().map(|&other| peers.ask_for(other, &question, REPORT_TIMEOUT));

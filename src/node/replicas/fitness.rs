@@ -23,12 +23,16 @@
 //!
 //! When a fault is over, the node waits for [`WELL_AFTER`] before it reports that it is well and campaigns early again.
 //!
-//! Out of scope: a disk that is merely slow, and disk errors, after which the log writer stops the node.
+//! A node with *a slow disk* or *a broken link* (`vitals`) stays ready and accepts writes. It only *gives way*: it
+//! transfers its leaderships to the nodes that have reported that they would keep them.
+//!
+//! Out of scope: disk errors, after which the log writer stops the node.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use arc_swap::ArcSwap;
 use trivet_base::runtime::{Instant, Task, sleep, spawn};
 use trivet_base::types::{Error, NodeId, Reason, Result};
 use trivet_shard::Shard;
@@ -37,6 +41,7 @@ use trivet_storage::LogWriter;
 use super::disk_space::DiskSpace;
 use super::handover::Handover;
 use super::metrics;
+use super::vitals::Diagnosis;
 use crate::membership::{Member, MemberClocks};
 
 /// Interval between checks of the log writer and the clock.
@@ -77,11 +82,12 @@ fn is_stalled(since: Option<Instant>, now: Instant) -> bool {
 
 /// Whether this node is fit to lead, according to the last checks.
 pub struct Fitness {
-    member: Arc<Member>,
+    pub(super) member: Arc<Member>,
     clocks: Arc<MemberClocks>,
-    handover: Arc<Handover>,
+    pub(super) handover: Arc<Handover>,
     space: Arc<DiskSpace>,
-    writer: LogWriter,
+    pub(super) writer: LogWriter,
+    pub(super) diagnosis: ArcSwap<Diagnosis>,
     disk_stalled: AtomicBool,
     disk_stalled_lately: AtomicBool,
     clock_wrong_lately: AtomicBool,
@@ -102,6 +108,7 @@ impl Fitness {
             handover,
             space,
             writer,
+            diagnosis: ArcSwap::default(),
             disk_stalled: AtomicBool::new(false),
             disk_stalled_lately: AtomicBool::new(false),
             clock_wrong_lately: AtomicBool::new(false),
@@ -121,7 +128,9 @@ impl Fitness {
     /// Whether this node is unfit to lead, or was until recently. In both cases it should lead only the shards that no
     /// other node can lead.
     pub fn was_unfit_lately(&self) -> bool {
-        self.disk_stalled_lately.load(Ordering::Relaxed) || self.clock_wrong_lately.load(Ordering::Relaxed)
+        let has_failed =
+            self.disk_stalled_lately.load(Ordering::Relaxed) || self.clock_wrong_lately.load(Ordering::Relaxed);
+        has_failed || self.diagnosis.load().gives_way()
     }
 
     /// Records whether this node has a replica that is known to be damaged.
@@ -191,11 +200,13 @@ pub async fn run(fitness: Arc<Fitness>) {
             }
 
             // Transfer the leaderships in a task of its own, because a transfer may have to wait for the stalled disk.
-            if (stalled || clock_wrong_lately) && handing_over.as_ref().is_none_or(Task::is_finished) {
+            let must_leave = stalled || clock_wrong_lately;
+            if (must_leave || fitness.gives_way(member.id())) && handing_over.as_ref().is_none_or(Task::is_finished) {
                 let handover = fitness.handover.clone();
                 let space = fitness.space.clone();
                 handing_over = Some(spawn(async move {
-                    handover.pass_on(|_, to| space.can_lead(to)).await;
+                    let is_better = |to| must_leave || handover.vitals.accepts_leaderships(to, now);
+                    handover.pass_on(|_, to| space.can_lead(to) && is_better(to)).await;
                 }));
             }
         }

@@ -37,7 +37,7 @@ async fn try_settle(host: &Arc<Host>) -> Result<()> {
     let carriers = replicas.groups();
     let guests: Vec<Arc<Shard>> =
         carriers.iter().flat_map(|carrier| carrier.new_guests(|id| replicas.get(id))).collect();
-    guests.iter().for_each(|guest| guest.set_history_ms(host.history_ms(guest.state().table)));
+    guests.iter().for_each(|guest| host.follow_table(guest));
     guests.iter().for_each(|guest| host.member.damage().flag(guest));
 
     let former = guests.iter().filter_map(|guest| replicas.get(guest.id())).filter(|old| old.carrier().is_none());

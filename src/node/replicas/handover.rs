@@ -21,6 +21,7 @@ use trivet_base::runtime::{Instant, sleep};
 use trivet_base::types::{Error, LeaderPriority, NodeId, Reason, ReplicaId, Result, ShardId};
 use trivet_raft::{Status, TransferError};
 
+use super::vitals::PeerVitals;
 use crate::membership::{Member, MemberClocks};
 use crate::peers::ask::Question;
 
@@ -121,12 +122,14 @@ pub struct Handover {
     leaving: StoppingNodes,
     /// Whether this node has a replica that is known to be damaged.
     pub(super) damaged: AtomicBool,
+    pub(super) vitals: PeerVitals,
 }
 
 impl Handover {
     /// Creates a `Handover` that knows of no stopping node yet.
     pub fn new(member: Arc<Member>, clocks: Arc<MemberClocks>) -> Handover {
-        Handover { member, clocks, leaving: StoppingNodes::default(), damaged: AtomicBool::new(false) }
+        let (leaving, vitals) = Default::default();
+        Handover { member, clocks, leaving, damaged: AtomicBool::new(false), vitals }
     }
 
     /// Records that another node is stopping; returns whether this one is stopping too.
@@ -181,6 +184,12 @@ impl Handover {
                     "the clock of {to} is wrong, so it would transfer the leadership away again: correct its clock first"
                 ),
             ));
+        }
+        if self.vitals.gives_way(to, self.member.clock().now()) {
+            let text = format!(
+                "{to} has had a slow disk or a broken link, so it would transfer the leadership away again: choose another node"
+            );
+            return Err(Error::new(Reason::Conflict, text));
         }
 
         let target = status.voters.iter().find(|&(_, &node)| node == to).map(|(&replica, _)| replica);
@@ -282,6 +291,7 @@ impl Handover {
             }
 
             // The up-to-date voter with the highest priority, or else the one whose log is closest to the leader's.
+            // A voter that gives way comes last.
             let best = (status.matched.iter())
                 .filter(|&(replica, _)| *replica != status.replica)
                 .filter_map(|(replica, matched)| {
@@ -291,7 +301,8 @@ impl Handover {
                     let matched = matched.unwrap_or(0);
                     let is_up_to_date = matched + PRIORITY_LAG_MAX >= status.last_log;
                     let priority = is_up_to_date.then(|| directory.leader_priority(node, now_ms));
-                    can.then_some(((priority, matched), *replica, node))
+                    let keeps_it = !self.vitals.gives_way(node, now);
+                    can.then_some(((keeps_it, priority, matched), *replica, node))
                 })
                 .max();
             let Some((_, target, node)) = best else { continue };

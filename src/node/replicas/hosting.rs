@@ -118,6 +118,7 @@ impl Host {
             shard.group().set_automatic_campaigns(false);
         }
         member.damage().flag(&shard);
+        self.follow_table(&shard);
         self.replicas().insert(shard.clone());
         self.guests_changed.fetch_or(shard.is_carrier(), Ordering::Relaxed);
         Ok(shard)
@@ -127,8 +128,15 @@ impl Host {
         Home { node: self.member.id(), incarnation: self.member.incarnation(), news: self.events.clone() }
     }
 
+    /// Gives a replica the history window and the time of creation of its table.
+    pub(super) fn follow_table(&self, shard: &Shard) {
+        let table = shard.state().table;
+        shard.set_history_ms(self.history_ms(table));
+        shard.set_created(self.member.directory().created(table));
+    }
+
     /// The history window of a table in milliseconds; unlimited if the catalog cache does not show the table.
-    pub(super) fn history_ms(&self, table: TableId) -> u64 {
+    fn history_ms(&self, table: TableId) -> u64 {
         self.member.directory().table(table).map_or(u64::MAX, |table| table.descriptor.history_ms)
     }
 

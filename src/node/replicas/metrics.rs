@@ -16,6 +16,8 @@ pub const SHARDS_COMPACTED: &str = "trivet_node_shards_compacted_total";
 pub const DISK_ROOM: &str = "trivet_node_disk_room";
 /// Whether the disk is stalled.
 pub const DISK_STALLED: &str = "trivet_node_disk_stalled";
+/// Whether this node leaves the leaderships to others.
+pub(crate) const GIVES_WAY: &str = "trivet_node_gives_way";
 /// Writes refused because disks are nearly full.
 pub const WRITES_REFUSED_FULL: &str = "trivet_node_writes_refused_disk_full_total";
 
@@ -34,6 +36,10 @@ pub fn describe() {
         "Free disk space: 2 enough, 1 little (this node leads no writes), 0 none (it accepts no log entries)"
     );
     metrics::describe_gauge!(DISK_STALLED, "Whether the disk is stalled (1): this node then transfers its leaderships");
+    metrics::describe_gauge!(
+        GIVES_WAY,
+        "Whether this node leaves the leaderships to others (1), because of a slow disk or a broken link"
+    );
     metrics::describe_counter!(WRITES_REFUSED_FULL, "Writes refused because disks are nearly full");
     metrics::gauge!(DISK_ROOM).set(f64::from(FreeSpace::Enough as u8));
 }

@@ -10,7 +10,8 @@
 //!   this node, and creates the replicas of those that have left. `retiring`: ends the guests of dropped tables.
 //! - `takeover`: campaigns early when another node's process has ended, without waiting for the election timeout.
 //! - `handover`: transfers leaderships: one on request, all of them before a stop.
-//! - `fitness`: transfers leaderships while the disk is stalled or the clock is wrong.
+//! - `fitness`: transfers leaderships while the disk is stalled or the clock is wrong. `vitals`, `ailments`: also while
+//!   the disk is much slower than the others, or a link to another node is broken.
 //! - `disk_space`: transfers leaderships when the disk is nearly full, and later refuses log entries.
 //! - `history`: how much history a shard keeps for backups, links and a mirror.
 //! - `sweeper`: removes deleted rows from the disk; `reclaim`: frees the disk space of dropped tables and of replicas
@@ -22,6 +23,7 @@
 //!
 //! Out of scope: choosing the desired replicas and ranges (`control`).
 
+mod ailments;
 mod busy;
 mod disk_space;
 mod exchanges;
@@ -42,6 +44,7 @@ mod splits;
 mod sweeper;
 mod takeover;
 mod transport;
+mod vitals;
 
 pub(crate) use disk_space::is_about_free_space;
 pub use disk_space::{DiskSpace, FreeSpaceAsk};
@@ -60,6 +63,7 @@ pub use reconcile::{DECOMMISSIONED, is_decommissioned, recover};
 pub use retiring::RemovableAsk;
 pub use splits::SplitEvent;
 pub use takeover::{SIGNS_MAX, Takeover};
+pub(crate) use vitals::Vitals;
 
 use std::sync::Arc;
 
@@ -77,6 +81,7 @@ pub fn start(
     events: mpsc::Receiver<ReplicaEvent>,
 ) {
     spawn(fitness::run(host.fitness.clone()));
+    spawn(vitals::run(host.fitness.clone()));
     spawn(reclaim::run(host.clone()));
     spawn(disk_space::run(host.fitness.space().clone()));
     spawn(sweeper::run(host.clone()));

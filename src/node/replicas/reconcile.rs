@@ -178,8 +178,8 @@ async fn reconcile_group(
         return;
     }
     if let Some(descriptor) = wanted.filter(|_| age == Some(GroupAge::Present)) {
-        if let Some(table) = directory.table(descriptor.table) {
-            shard.set_history_ms(table.descriptor.history_ms);
+        if directory.table(descriptor.table).is_some() {
+            host.follow_table(shard);
         }
         bootstrap_if_due(host, shard, descriptor, &status, reconciler).await;
 
@@ -215,8 +215,8 @@ async fn reconcile_group(
 async fn check_guests(host: &Host, directory: &Directory) -> bool {
     let mut dropped = Vec::new();
     for guest in host.replicas().all().iter().filter(|shard| shard.carrier().is_some()) {
-        if let Some(table) = directory.table(guest.state().table) {
-            guest.set_history_ms(table.descriptor.history_ms);
+        if directory.table(guest.state().table).is_some() {
+            host.follow_table(guest);
         } else if directory.is_dropped(guest.state().table) {
             dropped.push(guest.clone());
         }

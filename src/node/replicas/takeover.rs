@@ -25,6 +25,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::StreamExt;
+use futures::future::join_all;
 use futures::stream::FuturesUnordered;
 use tokio::sync::mpsc;
 use trivet_base::runtime::{Instant, random_u64, sleep, spawn, timeout};
@@ -32,6 +33,7 @@ use trivet_base::types::{NodeId, ReplicaId};
 use trivet_raft::{GroupRole, Status};
 use trivet_shard::Shard;
 use trivet_wire::Channel;
+use trivet_wire::channel::is_unresolved;
 
 use super::fitness::Fitness;
 use super::metrics;
@@ -122,16 +124,19 @@ pub async fn run(takeover: Arc<Takeover>, mut signs: mpsc::Receiver<Sign>) {
 async fn probe(member: Arc<Member>, peer: NodeId) -> (NodeId, Option<Instant>) {
     for pause in PROBES_MS.map(Duration::from_millis) {
         sleep(pause).await;
-        let Some(address) = member.peers().address(peer) else { break };
-        let Ok(endpoint) = endpoint(&address) else { break };
-        let connecting = Channel::connect_as(&member.options().credentials, &address, &endpoint);
-        if let Some(Err(error)) = timeout(PROBE_TIMEOUT, connecting).await
-            && is_refusal(&*error)
-        {
+        if connection_error(&member, peer).await.is_some_and(|error| is_refusal(&*error)) {
             return (peer, Some(member.clock().now()));
         }
     }
     (peer, None)
+}
+
+/// Tries once to connect to a node. `None` if that succeeds or times out, or if the node has no address.
+async fn connection_error(member: &Member, peer: NodeId) -> Option<Box<dyn std::error::Error + Send + Sync>> {
+    let address = member.peers().address(peer)?;
+    let endpoint = endpoint(&address).ok()?;
+    let connecting = Channel::connect_as(&member.options().credentials, &address, &endpoint);
+    timeout(PROBE_TIMEOUT, connecting).await?.err()
 }
 
 /// Whether a chain of errors contains a refused connection. A machine refuses a connection when no process listens on
@@ -170,6 +175,22 @@ impl Takeover {
     /// Creates a `Takeover` that campaigns only while the node is fit to lead.
     pub fn new(member: Arc<Member>, fitness: Arc<Fitness>) -> Takeover {
         Takeover { member, fitness }
+    }
+
+    /// Whether so many voters of the catalog are known to be stopped that no node can have a quorum. A node that is
+    /// merely cut off gets no such proof.
+    #[doc(hidden)]
+    pub async fn is_catalog_majority_stopped(&self) -> bool {
+        let Ok(system) = self.member.system_shard() else { return false };
+        let voters: Vec<NodeId> = system.group().status().voters.values().copied().collect();
+
+        let is_stopped = |peer: NodeId| async move {
+            let error = connection_error(&self.member, peer).await;
+            error.is_some_and(|error| is_refusal(&*error) || is_unresolved(&*error))
+        };
+        let others = voters.iter().copied().filter(|&voter| voter != self.member.id());
+        let stopped = join_all(others.map(is_stopped)).await.into_iter().filter(|&is_stopped| is_stopped).count();
+        2 * stopped >= voters.len()
     }
 
     /// The shards that the node `gone` led and that have a voter here, each with the replica that led it. The key is

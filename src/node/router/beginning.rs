@@ -3,19 +3,62 @@
 //! A table that was truncated, restored or created again is a new table under an old name. Its shards know no earlier
 //! versions, so they would answer that there were no rows. The catalog says when the table began (`HistoryRow`).
 //!
+//! A table that was renamed or restored in the place of another one does have earlier versions, but they would pass for
+//! those of the former table. The catalog says since when the name stands for it (`NameHistoryRow`).
+//!
 //! A moment in the first millisecond of 1970, such as version 0, means "the beginning" and passes this check.
 
 use trivet_base::catalog::{RowKey, TableEntry};
-use trivet_base::types::{Error, Level, ReadLevel, Reason, RequestId, Result, TableId, Timestamp};
+use trivet_base::types::{Error, Level, ReadLevel, Reason, Request, RequestId, Result, TableId, Timestamp};
 use trivet_shard::Shard;
 
+use super::copied_history::named_moments;
 use super::entry_point::Router;
+use super::routing::Context;
 
 impl Router {
     /// When a table was created. Zero if that is not known, or if the creator's clock was far ahead.
     pub(super) fn created(&self, table: TableId) -> Timestamp {
         let created = self.member.directory().created(table);
         if self.member.clock().is_near(created) { created } else { Timestamp::ZERO }
+    }
+
+    /// Checks that the names in a request stood for their present tables at the moments that it names. A cursor needs
+    /// no check, because it contains the id of its table. Mirrors and views follow tables by their ids too.
+    ///
+    /// Errors: `HISTORY_TRIMMED`; `CURSOR_TRIMMED` for a follower of changes.
+    pub(super) fn check_name_history(&self, entry: &TableEntry, request: &Request, context: Context) -> Result<()> {
+        if context.beyond_cut {
+            return Ok(());
+        }
+
+        let check = |name: &str, at: Timestamp, reason: Reason, advice: &str| {
+            let Some(since) = self.named_since(name).filter(|&since| is_before(at, since)) else { return Ok(()) };
+            let text = format!(
+                "a rename, restore or rebuild gave the name {name} to another table at version {since}, and {at} is \
+                 earlier: {advice}"
+            );
+            Err(Error::new(reason, text))
+        };
+        let check_moment = |name: &str, at: Timestamp| {
+            check(name, at, Reason::HistoryTrimmed, "choose a later moment, or restore a backup")
+        };
+
+        let name = entry.descriptor.name.as_str();
+        match (request, request.level()) {
+            (_, Some(ReadLevel::AsOf(at))) => check_moment(name, at),
+            (Request::Changes(changes), _) => {
+                let advice = "read all rows again and follow from there, or follow after version 0";
+                let after = changes.after.filter(|_| changes.cursor.is_none());
+                after.map_or(Ok(()), |after| check(name, after, Reason::CursorTrimmed, advice))
+            }
+            _ => named_moments(name, request).iter().try_for_each(|moment| check_moment(moment.table, moment.at)),
+        }
+    }
+
+    /// The version before which a name stood for another table, unless it comes from a clock that was far ahead.
+    fn named_since(&self, name: &str) -> Option<Timestamp> {
+        self.member.directory().named_since(name).filter(|&since| self.member.clock().is_near(since))
     }
 
     /// Checks the level of a read of this shard, like [`Router::check_moment`]. Returns the level for the shard.
@@ -39,6 +82,8 @@ impl Router {
         // time, which must stay readable.
         let in_place = self.member.directory().replaced_at(table).unwrap_or_default();
         let in_place = Some(in_place).filter(|&version| self.member.clock().is_near(version)).unwrap_or_default();
+        // The version of the catalog's row may be ahead, so the shards' own report of that moment comes first.
+        let in_place = self.named_since(&entry.descriptor.name).map_or(in_place, |since| since.min(in_place));
         let begins = in_place.min(newest).max(self.created(table));
         if !is_before(at, begins) {
             return Ok(());

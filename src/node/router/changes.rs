@@ -29,6 +29,7 @@ use futures::future::{BoxFuture, FutureExt};
 use futures::stream::FuturesUnordered;
 use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::{ChangesCursor, Filter, Part};
+use trivet_base::read_allowance;
 use trivet_base::runtime::{Instant, timeout_at};
 use trivet_base::types::{
     Answer, Change, ChangeKind, ChangesPage, ChangesRequest, Error, Header, Kind, Level, Position, Reason, Request,
@@ -167,6 +168,7 @@ impl ChangesPageBuilder<'_> {
                     bytes += received.changes.iter().map(size).sum::<usize>();
                     changes.extend(received.changes);
                     header = Some(received.header);
+                    read_allowance::hold(bytes).await;
 
                     // After the wait has ended, only an empty page continues, and only past filtered changes.
                     let wants_more =

@@ -18,10 +18,10 @@ use super::entry_point::Router;
 use super::routing::Context;
 
 /// A moment that a rollback names.
-struct NamedMoment<'a> {
-    table: &'a str,
+pub(super) struct NamedMoment<'a> {
+    pub table: &'a str,
     key: &'a Bytes,
-    at: Timestamp,
+    pub at: Timestamp,
 }
 
 impl Router {
@@ -138,7 +138,8 @@ fn was_mirror(period: CopiedPeriod, table: &str, at: Timestamp) -> Error {
     Error::new(Reason::HistoryTrimmed, text)
 }
 
-fn named_moments<'a>(table: &'a str, request: &'a Request) -> Vec<NamedMoment<'a>> {
+/// The moments of the rollbacks in a request about `table`.
+pub(super) fn named_moments<'a>(table: &'a str, request: &'a Request) -> Vec<NamedMoment<'a>> {
     let of_rollback = |table: &'a str, operation: &'a Operation| match operation.action {
         Action::Rollback { to } => Some(NamedMoment { table, key: &operation.key, at: to }),
         _ => None,

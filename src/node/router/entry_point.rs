@@ -20,7 +20,6 @@
 use std::collections::HashMap;
 use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::AtomicUsize;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -29,6 +28,7 @@ use futures::future::{FutureExt, TryFutureExt, join_all};
 use parking_lot::Mutex;
 use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::{SlotRange, of_view};
+use trivet_base::read_allowance;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, Wait, waiting};
 use trivet_base::types::{
@@ -44,7 +44,7 @@ use super::fetch::Fetchers;
 use super::freshness::{Freshness, ReachedLevel};
 use super::metrics::RequestCounters;
 use super::names::AtFence;
-use super::routing::{Context, RoutePolicy, Routed, Routing, copies_may_answer};
+use super::routing::{Context, RoutePolicy, Routed, Routing};
 use super::source_age::{is_fed, learn_source_age, source_age};
 use super::view_formats::ViewFormats;
 use crate::membership::Member;
@@ -67,8 +67,6 @@ pub struct Router {
     pub(super) fitness: Arc<Fitness>,
     pub(super) transactions: Arc<Transactions>,
     pub(super) requests: RequestCounters,
-    /// The bytes of values that reads of many keys hold.
-    reading_bytes: AtomicUsize,
     /// When each unknown table name was last looked up.
     unknown_tables: Mutex<HashMap<String, Instant>>,
     pub(super) catalog: Confirmations,
@@ -76,8 +74,8 @@ pub struct Router {
 }
 
 trivet_base::thread_safe!(
-    Router: member, routing, freshness, limits, view_formats, fitness, transactions, requests, reading_bytes,
-    unknown_tables, catalog, cuts, fetchers
+    Router: member, routing, freshness, limits, view_formats, fitness, transactions, requests, unknown_tables,
+    catalog, cuts, fetchers
 );
 
 impl Router {
@@ -97,7 +95,6 @@ impl Router {
             limits,
             fitness,
             requests: RequestCounters::look_up(),
-            reading_bytes: AtomicUsize::new(0),
             unknown_tables: Mutex::default(),
             catalog: Confirmations::default(),
             view_formats: ViewFormats::default(),
@@ -116,6 +113,12 @@ impl Router {
     /// Errors: `UNKNOWN_TABLE`, `CROSS_SHARD`, `INVALID_CURSOR` and the refusals of the shard. `NOT_LEADER` and
     /// `WRONG_EPOCH` are returned only for forwarded requests; for other requests, the node retries until the deadline.
     pub async fn execute(&self, table: &str, request: Request, context: Context) -> Result<Response> {
+        self.execute_borrowed(table, &request, context).await
+    }
+
+    /// Like [`Router::execute`], for a caller that may repeat the request.
+    #[doc(hidden)]
+    pub async fn execute_borrowed(&self, table: &str, request: &Request, context: Context) -> Result<Response> {
         loop {
             let revision = self.member.directory().revision();
             let entry = self.table(table, context.deadline).await?;
@@ -123,12 +126,13 @@ impl Router {
                 let text = format!("the name {table} now belongs to another table: look the table up again");
                 return Err(Error::new(Reason::ShardNotHere, text));
             }
-            if let Some(check) = self.check_copied_history(&entry, &request, context) {
+            self.check_name_history(&entry, request, context)?;
+            if let Some(check) = self.check_copied_history(&entry, request, context) {
                 check.await?;
             }
 
-            match self.dispatch(&entry, &request, context).await {
-                Err(error) if self.may_have_other_tables(&request, &error, revision, context) => {}
+            match self.dispatch(&entry, request, context).await {
+                Err(error) if self.may_have_other_tables(request, &error, revision, context) => {}
                 response => return response.inspect(|response| self.member.clock().observe(response.as_of())),
             }
         }
@@ -277,7 +281,7 @@ impl Router {
             }
         }
 
-        let budget = ReadBudget::new(&self.reading_bytes);
+        let budget = ReadBudget::default();
         let mut answers: Vec<Option<Answer<Option<Versioned>>>> = vec![None; read.keys.len()];
         let mut left = &groups[..];
         while !left.is_empty() {
@@ -287,11 +291,13 @@ impl Router {
 
             let reads = now.iter().map(|(_, positions)| {
                 let keys = positions.iter().map(|&position| encoded[position].clone()).collect();
+                let budget = &budget;
                 let share = budget.share();
                 async move {
                     let group = self.read_group(entry, read, keys, positions, Some(&share), context).await?;
                     // Values from another node are not counted yet.
                     share.hold(group.iter().flat_map(|answer| &answer.body).map(|found| found.value.len()).sum())?;
+                    read_allowance::hold(budget.bytes()).await;
                     Ok::<_, Error>(group)
                 }
             });
@@ -318,7 +324,7 @@ impl Router {
         context: Context,
     ) -> Result<Vec<Answer<Option<Versioned>>>> {
         let level = if planted::is(Bug::FollowerRead) { ReadLevel::Any } else { read.level };
-        let any_replica = copies_may_answer(level, read.any_replica);
+        let any_replica = self.copies_may_answer(level, read.any_replica);
         let keys = &keys;
         let hold = move |bytes| share.map_or(Ok(()), |share| share.hold(bytes));
 

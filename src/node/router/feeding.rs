@@ -198,6 +198,8 @@ impl Router {
             return Err(Error::new(Reason::RequestExpired, text));
         }
         if let (Some(first), Some(request)) = (tables.first(), request) {
+            // By a wrong clock, a new request would seem expired, and its client would give up.
+            self.member.clock().check_uncontested()?;
             check_repeat(&directory, &first.descriptor.name, request, self.member.clock().wall_ms())?;
         }
 

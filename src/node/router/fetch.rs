@@ -11,6 +11,7 @@ use bytes::Bytes;
 use futures::future::try_join_all;
 use parking_lot::RwLock;
 use trivet_base::catalog::TableEntry;
+use trivet_base::read_allowance;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, sleep, timeout_at};
 use trivet_base::types::{Error, Reason, Result, ShardDescriptor, ShardId, TableId, Timestamp, ViewCut};
@@ -23,6 +24,8 @@ use crate::peers::ask::{HexBytes, Question};
 
 /// A shard ends its answer after this many bytes of values.
 const ANSWER_BYTES: usize = 256 << 10;
+/// A read with a smaller allowance tells the shards how many bytes it may hold.
+const LARGE_FETCH_BYTES: usize = 1 << 20;
 /// Maximum number of shards that one page reads at the same time.
 const SHARDS_AT_ONCE: usize = 8;
 /// Pause after another shard has not answered.
@@ -38,11 +41,14 @@ pub(crate) struct FetchAsk {
     shard: ShardId,
     keys: Vec<HexBytes>,
     at: Timestamp,
+    /// The most that the asking read may hold.
+    #[serde(default)]
+    bytes_max: Option<usize>,
 }
 
 impl Question for FetchAsk {
     const KIND: &'static str = "fetch_for_view";
-    /// The values of the first keys; at least one.
+    /// The values of the first keys. Empty only if they exceed `bytes_max`.
     type Answer = Vec<Option<HexBytes>>;
 }
 
@@ -55,7 +61,13 @@ impl FetchAsk {
 
         // The round has done this already, unless the shard was recovered from an older replica since.
         shard.pass(at, deadline).await?;
-        let values = shard.read_settled(&keys, at, deadline, |bytes| Ok(bytes < ANSWER_BYTES)).await?.body;
+        let bytes_max = self.bytes_max.unwrap_or(usize::MAX);
+        let has_space = |bytes| Ok(bytes < ANSWER_BYTES.min(bytes_max));
+        let values = shard.read_settled(&keys, at, deadline, has_space).await?.body;
+
+        if values.iter().flatten().map(|found| found.value.len()).sum::<usize>() > bytes_max {
+            return Ok(Vec::new());
+        }
         Ok(values.into_iter().map(|found| Some(HexBytes(found?.value))).collect())
     }
 }
@@ -100,6 +112,7 @@ impl Router {
 
             // No values means that the fetched fields exceed a page, so try again with half of the rows.
             let values = self.with_other_shards(view, deadline, attempt).await?;
+            read_allowance::hold(values.iter().map(Bytes::len).sum()).await;
             match rows.len() {
                 1 if values.is_empty() => return Err(row_too_large()),
                 count @ 2.. if values.is_empty() => rows = &rows[..count / 2],
@@ -124,21 +137,30 @@ impl Router {
             let unread = by_shard.entry(shard.id).or_insert_with(|| UnreadKeys {
                 shard,
                 keys: Vec::new(),
-                question: FetchAsk { shard: shard.id, keys: Vec::new(), at },
+                question: FetchAsk { shard: shard.id, keys: Vec::new(), at, bytes_max: None },
             });
             unread.keys.push(key);
             unread.question.keys.push(HexBytes(encoded));
         }
 
+        let mut bytes = 0;
         while !by_shard.is_empty() && !page.is_too_large() {
+            read_allowance::hold(bytes).await;
+            let bytes_max = read_allowance::current().filter(|&allowed| allowed < LARGE_FETCH_BYTES);
+            by_shard.values_mut().for_each(|unread| unread.question.bytes_max = bytes_max);
+
             let reads: Vec<_> =
                 by_shard.values().take(SHARDS_AT_ONCE).map(|unread| unread.read(&self.member, deadline)).collect();
             let answers = try_join_all(reads).await?;
+            if answers.iter().any(Vec::is_empty) {
+                read_allowance::hold(LARGE_FETCH_BYTES).await;
+            }
 
             for (unread, values) in by_shard.values_mut().zip(answers) {
                 let count = values.len().min(unread.keys.len());
                 unread.question.keys.drain(..count);
                 for (key, value) in unread.keys.drain(..count).zip(values) {
+                    bytes += value.as_ref().map_or(0, |value| value.0.len());
                     page.add(&key, value.as_ref().map(|value| &value.0));
                 }
             }

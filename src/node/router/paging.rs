@@ -26,6 +26,11 @@ use super::selection::PageSelection;
 use super::source_age::learn_source_age;
 
 impl Router {
+    /// Like [`copies_may_answer`]. But a replica on a slow disk lags, so the leader gets the reads that would wait for it.
+    pub(super) fn copies_may_answer(&self, level: ReadLevel, any_replica: bool) -> bool {
+        copies_may_answer(level, any_replica) && (level == ReadLevel::Any || !self.fitness.disk_is_slow())
+    }
+
     /// Reads the next page of a scan.
     pub(super) async fn scan(
         &self,
@@ -67,7 +72,7 @@ impl Router {
             };
 
             let policy = RoutePolicy {
-                any_replica: copies_may_answer(level, scan.any_replica),
+                any_replica: self.copies_may_answer(level, scan.any_replica),
                 repeatable: true,
                 only_anchor: false,
                 at_fence: AtFence::for_level(scan.level),

@@ -51,7 +51,7 @@ impl Router {
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
             let unfed_at =
                 self.require_unfed(std::slice::from_ref(entry), write.request.as_ref(), context.deadline).await?;
-            self.fitness.refuse_write(&shard)?;
+            self.fitness.refuse_batch(&shard, write)?;
             shard.admit(context.rank)?;
 
             let mut command = Command::of(descriptor.epoch, write.clone());

@@ -14,7 +14,7 @@ use super::quotas::{Quota, QuotaClaim, Quotas};
 use super::tally::{Counted, Decision, EXACT_CALLS_MAX, ExactClaim};
 use super::{Verdict, hash_of, metrics};
 use trivet_base::runtime::random_u64;
-use trivet_base::types::{Error, Facts, Period, RateLimit, Reason, Request, Result, Rule, Sharing};
+use trivet_base::types::{Error, Facts, Period, RateLimit, Reason, Result, Rule, Sharing};
 
 /// Number of keys of one call that are counted at the same time.
 const KEYS_AT_ONCE: usize = 64;
@@ -241,15 +241,6 @@ impl ActiveRule {
             verdict.fallback |= self.rule.fallback;
         }
         Ok(())
-    }
-
-    /// Refuses a write because of the rule's quota, and counts that.
-    pub(super) fn check_quota(&self, table: &str, request: &Request) -> Result<()> {
-        let Some(refusal) = self.rule.quota_refusal(&self.name, table, request) else { return Ok(()) };
-        if let Some([_, refused]) = &self.hits {
-            refused.increment(1);
-        }
-        if self.rule.observe { Ok(()) } else { Err(refusal) }
     }
 
     /// Refuses a call, or returns how long it must wait.

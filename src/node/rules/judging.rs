@@ -17,8 +17,6 @@ use super::quotas::Quotas;
 pub struct ActiveRules {
     /// All rules, active or not.
     pub all: Arc<RuleSet>,
-    /// The rules whose tables store more than their quota.
-    pub exceeded_quotas: Vec<Arc<ActiveRule>>,
     /// For each table that a rule names: the rules that can concern it.
     tables: HashMap<String, Vec<Arc<ActiveRule>>>,
     /// The rules that can concern other tables: those with patterns, and those that name no table.
@@ -32,10 +30,7 @@ pub struct ActiveRules {
 impl ActiveRules {
     /// Indexes the active rules by the tables and actions that they name.
     pub fn new(all: Arc<RuleSet>, active: impl Iterator<Item = Arc<ActiveRule>>) -> ActiveRules {
-        let mut active: Vec<Arc<ActiveRule>> = active.collect();
-        let exceeded_quotas = active.iter().filter(|active| active.rule.exceeds_quota()).cloned().collect();
-        active.retain(|active| active.rule.quota_bytes.is_none());
-
+        let mut active: Vec<Arc<ActiveRule>> = active.filter(|active| active.rule.quota_bytes.is_none()).collect();
         active.sort_by_key(|active| active.turn());
         let mut actions: HashMap<String, Vec<Arc<ActiveRule>>> = HashMap::new();
         actions.extend(all.rules.values().flat_map(|rule| &rule.matches.action).map(|name| (name.clone(), Vec::new())));
@@ -57,7 +52,7 @@ impl ActiveRules {
         let others = active.iter().filter(|active| is_open(&active.rule.matches.table)).cloned().collect();
 
         let has_exact_limits = active.iter().any(|active| active.counts_exactly());
-        ActiveRules { all, exceeded_quotas, tables, others, actions, has_exact_limits }
+        ActiveRules { all, tables, others, actions, has_exact_limits }
     }
 
     /// Whether no rule concerns any call to a table.

@@ -12,7 +12,7 @@
 //!   nodes together.
 //! - `exact`: has two nodes decide about each call of a small limit; `tally` remembers these calls.
 //! - `daily`: counts the calls of limits per day in a table.
-//! - `row_bytes`: measures shards for the quotas of stored bytes.
+//! - `row_bytes`: measures shards for the quotas of stored bytes; `exceeded` enforces these quotas.
 //! - `trial`: observes what new rules would do.
 //!
 //! Out of scope: changing rules (`control`), and the rules in clients (`client`).
@@ -21,6 +21,7 @@ mod active;
 mod call;
 mod daily;
 mod exact;
+mod exceeded;
 mod exchange;
 mod judging;
 pub mod metrics;
@@ -52,6 +53,7 @@ use active::{ActiveRule, LimitCounters};
 use call::{CallKeys, RuleCall};
 use daily::DailyLimits;
 use exact::ExactLimits;
+use exceeded::ExceededQuotas;
 use judging::ActiveRules;
 use quotas::Quotas;
 use row_bytes::RowBytes;
@@ -91,7 +93,9 @@ pub struct Rules {
     /// The revision of the rules that clients should know. Announces each change.
     announced: watch::Sender<u64>,
     counters: LimitCounters,
+    exceeded: ArcSwap<ExceededQuotas>,
     row_bytes: Arc<RowBytes>,
+    history_bytes: Arc<RowBytes>,
     /// Rules that are only observed, by the number of their trial.
     trials: Mutex<trial::Trials>,
 }
@@ -108,7 +112,9 @@ impl Rules {
                 exact: ExactLimits::new(member.clone()),
                 daily: DailyLimits::new(member.clock().clone()),
             },
+            exceeded: ArcSwap::default(),
             row_bytes: Arc::default(),
+            history_bytes: Arc::default(),
             trials: Mutex::default(),
             member,
         });
@@ -198,16 +204,17 @@ impl Rules {
         self.active.load_full().check(&call, &self.counters).await
     }
 
-    /// Refuses a write that may add bytes to tables above their quota.
+    /// Refuses a write that may grow tables above their quota. Existing orders and jobs can continue, within an allowance.
     ///
     /// Errors: `REFUSED_BY_RULE`.
     pub fn check_quotas(&self, table: &str, request: &Request) -> Result<()> {
-        self.active.load().exceeded_quotas.iter().try_for_each(|quota| quota.check_quota(table, request))
+        self.exceeded.load().check(table, request)
     }
 
     /// Answers the leader of the catalog, which adds up the bytes that quotas count.
     pub(crate) fn answer_row_bytes(&self, question: RowBytesAsk) -> Vec<(ShardId, Epoch, u64)> {
-        self.row_bytes.answer(&self.member, question)
+        let measurements = if question.of_history { &self.history_bytes } else { &self.row_bytes };
+        measurements.answer(&self.member, question)
     }
 
     /// Answers a node that counts a call of a small limit.
@@ -270,6 +277,9 @@ impl Rules {
 
         let observed = trials.rules().cloned();
         let in_force = all.rules.iter().filter(|(_, rule)| rule.is_on(now_ms) && rule.has_effect());
+        self.exceeded.store(Arc::new(self.exceeded.load().updated(in_force.clone())));
+        metrics::show_quotas(&known, &all, now_ms);
+
         let in_force = in_force.map(|(name, rule)| Arc::new(ActiveRule::new(name, rule)));
         self.active.store(Arc::new(ActiveRules::new(all.clone(), observed.chain(in_force))));
         self.activated_at.store(directory.revision().0, Ordering::Release);

@@ -1,7 +1,10 @@
-//! Measures the current rows of the shards that quotas count and this node leads.
+//! Measures the current rows, or the history, of the shards that quotas count and this node leads.
 //!
 //! The size of a shard's files lacks new rows, and keeps deleted ones for the history. So the node scans the shard. It
 //! scans only while the leader of the catalog asks, and answers with the last results.
+//!
+//! Only the history within the table's own window counts. The owner of a table has no control over the versions that
+//! wait for a compaction, or that a backup holds.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -11,7 +14,7 @@ use parking_lot::Mutex;
 use trivet_base::runtime::{Instant, sleep, spawn, spawn_blocking};
 use trivet_base::types::{Epoch, Error, Result, ShardId, TableId, Timestamp};
 use trivet_shard::Shard;
-use trivet_storage::Survey;
+use trivet_storage::{Reader, Survey};
 
 use crate::membership::Member;
 use crate::peers::ask::Question;
@@ -33,6 +36,9 @@ pub struct RowBytesAsk {
     pub tables: BTreeSet<TableId>,
     /// The tables that refuse writes because of a quota. Their deletions should count soon.
     pub full: BTreeSet<TableId>,
+    /// Asks for the bytes of the old versions instead. Nodes know this from feature level 5.
+    #[serde(default)]
+    pub of_history: bool,
 }
 
 impl Question for RowBytesAsk {
@@ -43,7 +49,9 @@ impl Question for RowBytesAsk {
 /// The result of a scan, and the state of the shard before it.
 #[derive(Clone, Copy)]
 struct ShardMeasurement {
-    row_bytes: u64,
+    bytes: u64,
+    /// The window of the history, if that was measured.
+    history_ms: Option<u64>,
     epoch: Epoch,
     version: Timestamp,
     file_bytes: u64,
@@ -70,20 +78,26 @@ impl RowBytes {
             let sizes = self.clone();
             let member = member.clone();
             spawn(async move {
-                member.life().run_until_stopping(sizes.scan_due_shards(&member, shards, &question.full)).await;
+                member.life().run_until_stopping(sizes.scan_due_shards(&member, shards, &question)).await;
                 drop(turn);
             });
         }
-        self.measured.lock().iter().map(|(shard, last)| (*shard, last.epoch, last.row_bytes)).collect()
+        self.measured.lock().iter().map(|(shard, last)| (*shard, last.epoch, last.bytes)).collect()
     }
 
-    async fn scan_due_shards(&self, member: &Member, shards: BTreeMap<ShardId, Arc<Shard>>, full: &BTreeSet<TableId>) {
+    async fn scan_due_shards(&self, member: &Member, shards: BTreeMap<ShardId, Arc<Shard>>, question: &RowBytesAsk) {
         for (id, shard) in shards {
-            let last = self.measured.lock().get(&id).copied();
-            if last.is_some_and(|last| last.holds_for(&shard, full, member.clock().now())) {
+            let Some(window_ms) = member.directory().descriptor(shard.state().table).map(|table| table.history_ms)
+            else {
+                continue;
+            };
+            let history_ms = question.of_history.then_some(window_ms);
+
+            let last = self.measured.lock().get(&id).copied().filter(|last| last.history_ms == history_ms);
+            if last.is_some_and(|last| last.holds_for(&shard, &question.full, member.clock().now())) {
                 continue;
             }
-            match scan(member, &shard).await {
+            match scan(member, &shard, history_ms).await {
                 Ok(measurement) => {
                     self.measured.lock().insert(id, measurement);
                 }
@@ -102,28 +116,54 @@ impl ShardMeasurement {
     }
 }
 
-async fn scan(member: &Member, shard: &Shard) -> Result<ShardMeasurement> {
+/// Measures the old versions within the window `history_ms`, or else the current rows.
+async fn scan(member: &Member, shard: &Shard, history_ms: Option<u64>) -> Result<ShardMeasurement> {
     let clock = member.clock();
     let state = shard.state();
     let file_bytes = shard.load().bytes();
 
     let mut all_bytes = 0;
-    let mut row_bytes = 0;
+    let mut bytes = 0;
     let mut next = Some(state.start.clone());
     while let Some(start) = next {
         let began = clock.now();
         let present = shard.state().last_timestamp.max(Timestamp::from_millis(clock.wall_ms()));
         let engine = member.engine().clone();
         let end = state.end.clone();
-        let step = spawn_blocking(move || Survey::of(&*engine, &start, &end, present, STEP_VERSIONS));
-        let part = step.await.map_err(|_| Error::internal("the scan was cancelled"))??;
+        let window_start = history_ms.map(|ms| Timestamp::from_millis(present.millis().saturating_sub(ms)));
+        let horizon = window_start.map(|window_start| window_start.max(shard.state().horizon).min(present));
+        let step = spawn_blocking(move || measure_step(&*engine, &start, &end, present, horizon));
+        let (part, counted) = step.await.map_err(|_| Error::internal("the scan was cancelled"))??;
 
         all_bytes += part.bytes;
-        row_bytes += part.bytes - part.garbage_bytes;
+        bytes += counted;
         next = part.next;
         sleep(PAUSE_MAX.min((clock.now() - began) * PAUSE_FACTOR)).await;
     }
 
     let valid_until = clock.now() + Duration::from_secs(all_bytes / BYTES_PER_SECOND);
-    Ok(ShardMeasurement { row_bytes, epoch: state.epoch, version: state.last_timestamp, file_bytes, valid_until })
+    let version = state.last_timestamp;
+    Ok(ShardMeasurement { bytes, history_ms, epoch: state.epoch, version, file_bytes, valid_until })
+}
+
+/// Surveys the next versions from `start`. Also returns the bytes that count: with a `horizon`, those of the old
+/// versions that reads from there on can see, and otherwise those of the current rows.
+fn measure_step(
+    reader: &dyn Reader,
+    start: &[u8],
+    end: &[u8],
+    present: Timestamp,
+    horizon: Option<Timestamp>,
+) -> Result<(Survey, u64)> {
+    let Some(horizon) = horizon else {
+        let part = Survey::of(reader, start, end, present, STEP_VERSIONS)?;
+        let row_bytes = part.bytes - part.garbage_bytes;
+        return Ok((part, row_bytes));
+    };
+
+    // In this order, a compaction between the two surveys cannot raise the result.
+    let part = Survey::of(reader, start, end, horizon, STEP_VERSIONS)?;
+    let old = Survey::of(reader, start, part.next.as_deref().unwrap_or(end), present, usize::MAX)?;
+    let history_bytes = old.garbage_bytes.saturating_sub(part.garbage_bytes);
+    Ok((part, history_bytes))
 }

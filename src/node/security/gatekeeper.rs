@@ -134,7 +134,7 @@ impl Gatekeeper {
     /// Whether the catalog cache is at least as new as this node's membership. A new node replays older states of the
     /// catalog first, in which revoked tokens are still valid.
     pub(super) fn knows_policy(&self, directory: &Directory) -> bool {
-        directory.node(self.member.id()).is_some_and(|row| row.incarnation == self.member.incarnation())
+        self.member.is_listed_in(directory)
     }
 
     /// Waits until the catalog cache contains every change that was confirmed before this call. Concurrent callers

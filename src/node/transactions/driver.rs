@@ -96,7 +96,7 @@ impl Transactions {
         if !shard.is_leader() {
             return Err(shard.not_leader());
         }
-        self.fitness.refuse_write(shard)?;
+        self.fitness.refuse_batch(shard, &whole.write)?;
         shard.admit(rank)?;
         shard.await_permits(&whole.write, deadline).await?;
 

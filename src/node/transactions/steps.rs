@@ -29,7 +29,7 @@ impl Transactions {
         let shard = self.member.hosted(shard)?;
         // The other steps release what is held, so they must pass on a nearly full disk too.
         if matches!(command.step.as_deref(), Some(TransactionStep::Prepare { .. })) {
-            self.fitness.refuse_write(&shard)?;
+            self.fitness.refuse_batch(&shard, &command.write)?;
         }
         shard.transact(command, deadline).await
     }

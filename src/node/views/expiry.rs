@@ -213,7 +213,7 @@ impl Deleter<'_> {
 
     /// Deletes rows, unless one of them has not expired.
     async fn delete(&mut self, mut keys: Vec<Bytes>, now_ms: u64) -> Result<()> {
-        self.fitness.refuse_write(self.shard)?;
+        self.fitness.refuse_deletion(self.shard)?;
 
         // The home of a foreign row's owner may be down, and the other rows must not wait for it.
         for key in self.shard.request_permits_to_delete(&keys).await? {

@@ -68,7 +68,7 @@ impl ViewShards {
     pub async fn apply(&self, mut body: Bytes, deadline: Instant) -> Result<bool> {
         let shard = body.try_get_u64().map_err(|_| Error::invalid("a view maintenance request names no shard"))?;
         let shard = self.member.hosted(ShardId(shard))?;
-        self.fitness.refuse_write(&shard)?;
+        self.fitness.refuse_view_update(&shard)?;
         let epoch = shard.state().epoch;
         Ok(shard.apply_to_view(epoch, ViewCommand::decode(body)?, deadline).await?.applied)
     }

@@ -129,7 +129,9 @@ impl Observer {
         F: Future<Output = T>,
     {
         let mut newest = shared.lock().await;
-        let node = self.running()?;
+        // A node without a cluster can still report what it waits for.
+        let knows_cluster = |node: &Arc<Node>| node.member().identity().is_none() || node.member().has_loaded_catalog();
+        let node = self.running().filter(knows_cluster)?;
         let control = self.control.upgrade()?;
 
         if newest.shared_until.is_none_or(|until| until <= self.clock.now()) {

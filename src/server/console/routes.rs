@@ -75,7 +75,7 @@ async fn protect(mut response: Response) -> Response {
 }
 
 async fn cluster(State(observer): State<Arc<Observer>>) -> Response {
-    observer.survey().await.map_or_else(stopping, |survey| Json(&*survey).into_response())
+    observer.survey().await.map_or_else(not_serving, |survey| Json(&*survey).into_response())
 }
 
 async fn history(State(observer): State<Arc<Observer>>) -> Response {
@@ -83,14 +83,14 @@ async fn history(State(observer): State<Arc<Observer>>) -> Response {
 }
 
 async fn links(State(observer): State<Arc<Observer>>) -> Response {
-    observer.links().await.map_or_else(stopping, |links| Json(&*links).into_response())
+    observer.links().await.map_or_else(not_serving, |links| Json(&*links).into_response())
 }
 
 async fn tables(State(observer): State<Arc<Observer>>) -> Response {
-    observer.tables().await.map_or_else(stopping, |tables| Json(&*tables).into_response())
+    observer.tables().await.map_or_else(not_serving, |tables| Json(&*tables).into_response())
 }
 
-fn stopping() -> Response {
-    let body = json!({ "reason": Reason::NotReady.as_str(), "message": "the node is stopping" });
+fn not_serving() -> Response {
+    let body = json!({ "reason": Reason::NotReady.as_str(), "message": "the node is starting or stopping" });
     (StatusCode::SERVICE_UNAVAILABLE, Json(body)).into_response()
 }

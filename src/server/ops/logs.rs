@@ -3,6 +3,8 @@
 //! Log lines contain ids (node, shard, replica, request) and never keys or values of users. Libraries log only warnings
 //! and errors unless the configured level says otherwise: they would report a stray connection or an unreachable peer
 //! hundreds of times. Debug and trace events are compiled out of release builds.
+//!
+//! `trivet serve` queues its lines, so a reader that stops blocks no call. The audit log does not use this queue.
 
 use std::io;
 use std::sync::OnceLock;
@@ -12,6 +14,7 @@ use tracing_subscriber::filter::LevelFilter;
 use tracing_subscriber::fmt::MakeWriter;
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::{EnvFilter, Layer, Registry, reload};
+use trivet_base::runtime::error_log;
 
 use super::log_targets::{PublicPaths, translate};
 
@@ -34,6 +37,9 @@ pub enum Format {
 /// Trivet's modules `raft` and `node` log these events themselves.
 const QUIET: &str = "h2=warn,hyper=warn,tonic=warn,tower=warn,openraft=error,openraft::raft=off,\
                      openraft::core::heartbeat::worker=off";
+
+/// Lines that did not fit into the queue of the log.
+pub(super) const LINES_DROPPED: &str = "trivet_log_lines_dropped_total";
 
 /// The level that the log was started with, and the handle that replaces its filter.
 static INSTALLED: OnceLock<(String, reload::Handle<EnvFilter, Registry>)> = OnceLock::new();
@@ -76,7 +82,7 @@ pub(crate) fn set_level(level: &str) {
 pub fn install(level: &str, format: Format) -> Result<(), String> {
     let (filter, handle) = reload::Layer::new(filter(level)?);
     // After the first call, tracing rejects the new subscriber and keeps the first one, as intended.
-    if tracing::subscriber::set_global_default(subscriber(filter, format, io::stderr)).is_ok() {
+    if tracing::subscriber::set_global_default(subscriber(filter, format, || LineWriter)).is_ok() {
         INSTALLED.get_or_init(|| (level.to_owned(), handle));
     }
 
@@ -84,6 +90,29 @@ pub fn install(level: &str, format: Format) -> Result<(), String> {
         tracing::warn!("`{word}` is not a log level, so the level is info: write error, warn or info, or MODULE=LEVEL");
     }
     Ok(())
+}
+
+/// Lets a thread of its own write the log from now on. Call [`error_log::flush`] before the process ends.
+pub(crate) fn start_queue() {
+    error_log::start(|lines| {
+        tracing::error!(lines, "log lines were dropped, because the log was not read: check the program that reads it");
+    });
+}
+
+/// Receives each event as one whole line.
+struct LineWriter;
+
+impl io::Write for LineWriter {
+    fn write(&mut self, line: &[u8]) -> io::Result<usize> {
+        if !error_log::write(line) {
+            ::metrics::counter!(LINES_DROPPED).increment(1);
+        }
+        Ok(line.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
 }
 
 /// Whether a part of a filter is a word that names neither a level nor a module. The parser would take it for a module,

@@ -59,6 +59,7 @@ pub struct Recorder {
 /// Describes the metrics of `ops`.
 pub fn describe() {
     describe_counter!(ALLOCATIONS, "Memory allocations of the process, without those of RocksDB");
+    describe_counter!(super::logs::LINES_DROPPED, "Log lines dropped because the reader of the log did not keep up");
     describe_gauge!(BUILD_INFO, Unit::Count, "Always 1; the label gives the version of the running build.");
     set_build_info();
     metrics_process::Collector::default().describe();

@@ -105,8 +105,11 @@ impl Caller {
         drop(memory);
 
         let answer = self.send(&method.path, request).await?.only().await?;
+        let json = method.print(answer, dialect).await?;
+        self.gateway.services.admit_json(&method.path, json.len())?;
+
         let kind = [(header::CONTENT_TYPE, HeaderValue::from_static("application/json"))];
-        Ok((kind, method.print(answer, dialect).await?).into_response())
+        Ok((kind, json).into_response())
     }
 
     /// Like [`Caller::call`], without a search in the descriptors.

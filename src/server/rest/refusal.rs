@@ -49,7 +49,10 @@ impl IntoResponse for Refusal {
         }
 
         // A load balancer can send the caller's next connection to another node.
-        if self.error.reason == Reason::NotReady {
+        if matches!(
+            self.error.reason,
+            Reason::NotReady | Reason::NoQuorum | Reason::NotLeader | Reason::DeadlineExceeded
+        ) {
             headers.insert(header::CONNECTION, HeaderValue::from_static("close"));
         }
         response

@@ -6,16 +6,18 @@ use std::time::Duration;
 
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
+use tonic::metadata::MetadataMap;
 use trivet_base::runtime::{Clock, Instant};
 use trivet_base::types::{Class, Error, Limits, Rank, Reason, Request, RequestId, Response, Result};
 use trivet_node::router::Context;
 use trivet_node::rules::Rules;
 
 use super::attempts::TransactionAttempts;
+use super::deadline;
 use super::entry_point::EntryPoint;
 use super::inbound::RequestBudget;
 use super::metrics::{Meters, Method};
-use super::outbound::AnswerBudget;
+use super::outbound::{AnswerBudget, MeteredRead, ReadAccount, ReadOrigin};
 use super::processor::Processor;
 
 /// Maximum number of calls in progress on all connections together, unless `overload.calls_max` lowers it. It limits
@@ -25,6 +27,8 @@ pub const CALLS_MAX: usize = trivet_node::Tuning::CALLS_MAX;
 const ADMINISTRATION_SLOTS: usize = 1_024;
 /// Suggested wait for callers that were refused because of too many calls.
 const OVERLOADED_RETRY_AFTER: Duration = Duration::from_millis(100);
+
+static CLIENT_ACCOUNT: ReadAccount = ReadAccount { origin: ReadOrigin::Client, stream: None };
 
 /// State and functions shared by all gRPC services. Clones are cheap and refer to the same state.
 #[derive(Clone)]
@@ -104,6 +108,17 @@ impl Edge {
     /// The memory of the answers that wait for their readers.
     pub fn answers(&self) -> &AnswerBudget {
         &self.shared.answers
+    }
+
+    /// Runs a call within the memory for reads. See [`MeteredRead::account`].
+    pub fn metered<'a>(&'a self, account: Option<&'a ReadAccount>, deadline: Instant) -> MeteredRead<'a> {
+        MeteredRead { memory: self.answers().reads(), account, clock: self.clock(), deadline }
+    }
+
+    /// Runs a read of orders or queues within the memory for reads. The call has this metadata, and begins now.
+    pub fn metered_library_read(&self, metadata: &MetadataMap) -> MeteredRead<'_> {
+        let deadline = self.clock().now() + deadline::granted(deadline::requested(metadata));
+        self.metered(Some(&CLIENT_ACCOUNT), deadline)
     }
 
     /// The transactions that a further attempt may continue.
@@ -191,7 +206,7 @@ impl Edge {
     }
 
     /// Executes one request. The caller must count the call with [`Edge::answered`].
-    pub async fn answer(&self, table: &str, request: Request, context: Context) -> Result<Response> {
+    pub async fn answer(&self, table: &str, request: &Request, context: Context) -> Result<Response> {
         let admitted = self.admit();
         let result = match admitted {
             Ok(_slot) if self.shared.clock.now() >= context.deadline => {
@@ -200,9 +215,8 @@ impl Edge {
                 Err(Error::new(Reason::DeadlineExceeded, text))
             }
             Ok(_slot) => {
-                let id = request_id(&request);
-                let result = self.shared.entry_point.execute(table, request, context).await;
-                if let (Err(error), Some(id)) = (&result, id) {
+                let result = self.shared.entry_point.execute_borrowed(table, request, context).await;
+                if let (Err(error), Some(id)) = (&result, request_id(request)) {
                     log_write_failure(error, id);
                 }
                 result
@@ -281,7 +295,7 @@ mod tests {
 
     /// Executes a read of one key.
     async fn call(edge: &Edge, request: Request, timeout: Duration) -> Result<Response> {
-        edge.answer("t", request, Context::new(edge.clock().now() + timeout, Rank::TOP)).await
+        edge.answer("t", &request, Context::new(edge.clock().now() + timeout, Rank::TOP)).await
     }
 
     #[tokio::test(start_paused = true)]

@@ -43,21 +43,26 @@ impl EntryPoint {
 
     /// Executes a request for the data of a table, on this node or another one. The deadline is in `context`.
     pub async fn execute(&self, table: &str, request: Request, context: Context) -> Result<Response> {
+        self.execute_borrowed(table, &request, context).await
+    }
+
+    /// Like [`EntryPoint::execute`], for a caller that may repeat the request.
+    pub(super) async fn execute_borrowed(&self, table: &str, request: &Request, context: Context) -> Result<Response> {
         match self {
             EntryPoint::Node(node, _) if table == SYSTEM_TABLE => {
                 Box::pin(without_secrets(node, request, context)).await
             }
-            EntryPoint::Node(node, _) => node.router().execute(table, request, context).await,
+            EntryPoint::Node(node, _) => node.router().execute_borrowed(table, request, context).await,
             #[cfg(test)]
-            EntryPoint::Fake(answer) => answer(request, context).await,
+            EntryPoint::Fake(answer) => answer(request.clone(), context).await,
         }
     }
 }
 
 /// Executes a request for the system table, and removes the hashes of passwords and tokens from the response.
-async fn without_secrets(node: &Node, request: Request, context: Context) -> Result<Response> {
-    let keys = if let Request::Read(read) = &request { read.keys.clone() } else { Vec::new() };
-    let mut response = node.router().execute(SYSTEM_TABLE, request, context).await?;
+async fn without_secrets(node: &Node, request: &Request, context: Context) -> Result<Response> {
+    let keys = if let Request::Read(read) = request { read.keys.clone() } else { Vec::new() };
+    let mut response = node.router().execute_borrowed(SYSTEM_TABLE, request, context).await?;
     hide_secrets(&keys, &mut response);
     Ok(response)
 }

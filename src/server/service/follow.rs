@@ -25,7 +25,9 @@ use trivet_wire::{Question, to_status};
 use super::deadline;
 use super::edge::{Edge, stopping_error};
 use super::metrics::Method;
+use super::outbound::ReadAccount;
 use super::parts::Caller;
+use super::row_call::expected_bytes;
 use super::steering::CallSender;
 
 /// Default interval after which a page is sent even without changes.
@@ -37,6 +39,7 @@ const EVERY_MIN: Duration = Duration::from_millis(10);
 struct LocalChanges {
     edge: Edge,
     table: String,
+    account: ReadAccount,
 }
 
 /// The state of one stream of changes.
@@ -68,7 +71,8 @@ impl ChangeStream {
         }
 
         changes.wait = if changes.wait.is_zero() { EVERY } else { changes.wait.max(EVERY_MIN) };
-        let source = LocalChanges { edge: edge.clone(), table: table.clone() };
+        let account = ReadAccount { stream: Some(edge.answers().reads().stream_share()), ..ReadAccount::default() };
+        let source = LocalChanges { edge: edge.clone(), table: table.clone(), account };
         let following = Following::new(source, edge.clock().clone(), changes);
         Ok(ChangeStream { edge, following, deadline, permit, table, request })
     }
@@ -123,10 +127,15 @@ impl Ask for LocalChanges {
     fn ask(&self, request: ChangesRequest) -> BoxFuture<'static, Result<Answer<ChangesPage>>> {
         let edge = self.edge.clone();
         let table = self.table.clone();
+        let account = self.account.clone();
         async move {
             // An overloaded node does not end streams: their clients would have to start again.
             let context = Context::new(edge.clock().now() + deadline::DEFAULT, Rank::TOP);
-            match edge.answer(&table, types::Request::Changes(request), context).await? {
+            let request = types::Request::Changes(request);
+            let expected = expected_bytes(&request, edge.limits());
+            let read = edge.metered(Some(&account), context.deadline);
+
+            match read.run_expecting(expected, || edge.answer(&table, &request, context)).await? {
                 Response::Changes(answer) => {
                     // `Following` requests a refused page again, unless it is the first.
                     edge.answers().admit(|| bytes_of(&answer.body)).inspect_err(|error| edge.meters().failed(error))?;

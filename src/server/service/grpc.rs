@@ -1,11 +1,15 @@
 //! The gRPC port: its services, its limits, and how it is opened and closed.
 
+use std::future::{pending, ready};
 use std::io;
 use std::net::SocketAddr;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::stream::{self, FuturesUnordered, StreamExt};
 use tokio::net::TcpListener;
+use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::sync::CancellationToken;
 use tonic::body::Body;
 use tonic::codegen::http;
@@ -24,7 +28,6 @@ use trivet_wire::proto::queue::v1::leases_server::LeasesServer;
 use trivet_wire::proto::queue::v1::queue_server::QueueServer;
 use trivet_wire::proto::{DESCRIPTORS, v1};
 
-use super::addressed::Addressed;
 use super::admin::{Table, View};
 use super::apply::Apply;
 use super::approval::Approval;
@@ -40,7 +43,7 @@ use super::inbound::{SHORT_MESSAGE_BYTES_MAX, metered, request_bytes_max};
 use super::kv::Kv;
 use super::library::Library;
 use super::link::Links;
-use super::listen::{self, GrpcConnections};
+use super::listen::{self, Connection, ConnectionSwitch, GrpcConnections};
 use super::mirror::Mirror;
 use super::orders::Orders;
 use super::orders_expiry;
@@ -50,6 +53,7 @@ use super::parts::Caller;
 use super::queue::Queues;
 use super::queue_gauges;
 use super::rule::Rule;
+use super::serving::Serving;
 use super::settings::Settings;
 use super::zone::Zones;
 
@@ -79,8 +83,6 @@ const HANDSHAKES_TIMEOUT: Duration = Duration::from_millis(500);
 /// How long a stopping node serves connections that it has asked to end, and how often it looks whether they have.
 const LEAVE_TIMEOUT: Duration = Duration::from_secs(2);
 const LEAVE_INTERVAL: Duration = Duration::from_millis(5);
-/// The methods whose streams end only when the node stops.
-const ENDLESS_METHODS: [&str; 2] = ["/trivet.v1.Kv/Pipeline", "/trivet.internal.Peer/Frames"];
 
 /// The health name that says whether the node can answer reads at the level `any`.
 const HEALTH_OF_ANY: &str = "trivet.level.any";
@@ -160,22 +162,9 @@ impl Grpc {
         let library = Library::new(address, edge.clone());
         spawn_background_tasks(&edge, &library);
 
-        let open = connections.clone();
-        let arrival = MapRequestLayer::new(move |request: http::Request<Body>| arrive(request, &open, &options));
         let routes = routes(&edge, &library, &health)?.prepare();
-        let router = server().layer(arrival).add_routes(routes.clone());
-
-        // The server also ends when `incoming` does, which is after the last handshake.
-        let closed = closing.clone().cancelled_owned();
-        let signal = async move {
-            closed.await;
-            runtime::sleep(HANDSHAKES_TIMEOUT).await;
-        };
-        let served = runtime::spawn(async move {
-            if let Err(error) = router.serve_with_incoming_shutdown(incoming, signal).await {
-                tracing::error!(%error, "the gRPC port has closed because of an error");
-            }
-        });
+        let served =
+            runtime::spawn(serve_port(incoming, connections.clone(), closing.clone(), routes.clone(), options));
 
         let routes = routes.into_axum_router();
         let grpc = Grpc { address, edge, connections, closing, health, library, routes, served };
@@ -202,7 +191,7 @@ impl Grpc {
 
     /// A handle to set what grpc.health.v1 reports.
     pub fn health(&self) -> Health {
-        Health { reporter: self.health.clone() }
+        Health { reporter: self.health.clone(), connections: self.connections.clone() }
     }
 
     /// Closes the listening socket, sends GOAWAY on all connections, and serves their calls until they have ended, but
@@ -211,7 +200,7 @@ impl Grpc {
     pub async fn stop_accepting(&self) {
         self.closing.cancel();
         let attempts = Attempts::within(self.edge.clock(), LEAVE_TIMEOUT, LEAVE_INTERVAL);
-        attempts.poll(|| std::future::ready(self.connections.have_left()), |&have_left| have_left).await;
+        attempts.poll(|| ready(self.connections.have_left()), |&have_left| have_left).await;
     }
 
     /// Refuses new calls and waits for those in flight, at most until `deadline`. Returns whether all calls were
@@ -241,9 +230,15 @@ impl Grpc {
 #[derive(Clone)]
 pub struct Health {
     reporter: HealthReporter,
+    connections: GrpcConnections,
 }
 
 impl Health {
+    /// Asks the connected clients to connect again, so that a load balancer can give them another node.
+    pub(crate) fn dismiss_clients(&self) {
+        self.connections.dismiss_clients();
+    }
+
     /// Sets whether this node is reported as serving.
     pub async fn set_serving(&self, serving: bool) {
         set_health(&self.reporter, serving).await;
@@ -287,16 +282,60 @@ fn status(serving: bool) -> ServingStatus {
     if serving { ServingStatus::Serving } else { ServingStatus::NotServing }
 }
 
-/// Looks at each request before it is routed. Replaces the address of a trusted proxy by that of its caller.
-fn arrive(request: http::Request<Body>, connections: &GrpcConnections, options: &GrpcOptions) -> http::Request<Body> {
-    let (mut parts, body) = request.into_parts();
-    if let Some(caller) = parts.extensions.get_mut::<Caller>() {
-        match parts.uri.path() {
-            "/grpc.health.v1.Health/Check" => (options.on_health_check)(),
-            path if ENDLESS_METHODS.contains(&path) => connections.note_endless_stream(&caller.peer),
-            _ => {}
-        }
+/// Serves the connections of the port until it is closed and they have ended.
+async fn serve_port(
+    mut incoming: ReceiverStream<io::Result<Connection>>,
+    connections: GrpcConnections,
+    closing: CancellationToken,
+    routes: Routes,
+    options: GrpcOptions,
+) {
+    let mut closed = pin!(async {
+        closing.cancelled().await;
+        runtime::sleep(HANDSHAKES_TIMEOUT).await;
+    });
 
+    let mut served = FuturesUnordered::new();
+    loop {
+        tokio::select! {
+            () = &mut closed => break,
+            Some(()) = served.next() => {}
+            connection = incoming.next() => match connection {
+                Some(Ok(connection)) => served.push(serve_connection(connection, routes.clone(), options.clone())),
+                Some(Err(error)) => tracing::debug!(%error, "cannot accept a connection"),
+                // The port is closed, and the last handshake has ended.
+                None => break,
+            },
+        }
+    }
+
+    drop(incoming);
+    connections.dismiss_all();
+    while served.next().await.is_some() {}
+}
+
+/// Serves one connection until it ends. It gets a server of its own, because tonic sends GOAWAY only on all connections
+/// of a server, when the stream of its connections ends.
+async fn serve_connection(connection: Connection, routes: Routes, options: GrpcOptions) {
+    let switch = ConnectionSwitch::of(&connection);
+    let until_dismissed = stream::pending().take_until(switch.dismissed());
+    let incoming = stream::once(ready(io::Result::Ok(connection))).chain(until_dismissed);
+
+    let arrival = MapRequestLayer::new(move |request: http::Request<Body>| arrive(request, &switch, &options));
+    if let Err(error) = server().layer(arrival).serve_with_incoming_shutdown(routes, incoming, pending()).await {
+        tracing::error!(%error, "a connection of the gRPC port cannot be served");
+    }
+}
+
+/// Looks at each request before it is routed. Replaces the address of a trusted proxy by that of its caller.
+fn arrive(request: http::Request<Body>, switch: &ConnectionSwitch, options: &GrpcOptions) -> http::Request<Body> {
+    let (mut parts, body) = request.into_parts();
+    switch.note_call(parts.uri.path());
+    if parts.uri.path() == "/grpc.health.v1.Health/Check" {
+        (options.on_health_check)();
+    }
+
+    if let Some(caller) = parts.extensions.get_mut::<Caller>() {
         let forwarded_for = parts.headers.get_all(TrustedProxies::HEADER).iter().map(http::HeaderValue::as_bytes);
         if let Some(peer) = options.proxies.caller(&caller.peer, forwarded_for) {
             caller.peer = Arc::new(peer);
@@ -327,12 +366,13 @@ pub fn services(entry_point: EntryPoint, limits: Limits, clock: Clock) -> Routes
     core_services(&Edge::new(entry_point, limits, clock)).routes()
 }
 
-/// Wraps a service: limits the memory of its messages, adds reasons to its errors, and refuses calls for other clusters.
+/// Wraps a service: limits the memory of its messages, adds reasons to its errors, and refuses the calls that the node
+/// cannot judge.
 macro_rules! bounded {
     ($edge:expr, $service:expr) => {
         counted(
             $edge.clone(),
-            Addressed {
+            Serving {
                 service: Explained(metered(
                     $service
                         .max_decoding_message_size(request_bytes_max($edge.limits()))

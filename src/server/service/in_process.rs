@@ -17,9 +17,10 @@ use trivet_node::security::{Peer, Permit};
 use trivet_wire::error_of_status;
 
 use super::edge::Edge;
+use super::guard::methods;
 use super::idempotency::{IdSource, IdempotencyKey, RequestIds};
 use super::inbound::{PREFIX_BYTES, Reservation};
-use super::outbound::AnswerBudget;
+use super::outbound::{AnswerBudget, CallKind};
 use super::parts::Caller;
 
 /// The gRPC services of a node.
@@ -94,6 +95,12 @@ impl InProcess {
     /// The memory of the answers that wait for their readers.
     pub fn answers(&self) -> &AnswerBudget {
         self.edge.answers()
+    }
+
+    /// See [`AnswerBudget::admit_json`].
+    pub fn admit_json(&self, method: &str, bytes: usize) -> Result<()> {
+        let kind = || methods::find(method).map_or(CallKind::Change, |record| record.kind);
+        self.edge.answers().admit_json(bytes, kind).inspect_err(|error| self.edge.meters().failed(error))
     }
 
     /// The clock of the node's deadlines and versions.

@@ -21,6 +21,7 @@ use super::importance::Importance;
 use super::inbound::PipelineBody;
 use super::measure::{TraceContext, trace_of};
 use super::metrics::Method;
+use super::outbound::{ReadAccount, streamed};
 use super::parts::{ASK_FOR_LESS, Caller, Recheck, SizeLimit, distinct};
 use super::pipeline::pipeline;
 use super::row_call::{ReadOptions, RowCall};
@@ -29,7 +30,9 @@ use super::{deadline, snapshot};
 
 /// Shortest pause of a scan whose next page a rule does not allow yet.
 const LIMITED_WAIT_MIN: Duration = Duration::from_millis(5);
-/// Longest pause of a scan whose next page does not fit into the budget of answers.
+/// Pause of a scan whose next page was refused because of overload.
+const OVERLOADED_PAUSE: Duration = Duration::from_millis(100);
+/// Longest pause of a scan for whose next page the node has no memory.
 const MEMORY_WAIT_MAX: Duration = Duration::from_secs(60);
 
 /// Serves rows. It checks the rights for each request itself, because the guard only admits the caller.
@@ -106,6 +109,7 @@ impl Kv {
             permit: Caller::permit(extensions),
             context: Context::new(deadline, rank),
             options,
+            account: Some(ReadAccount::default()),
             is_pipelined: false,
         };
         Ok((call, request))
@@ -150,6 +154,30 @@ impl Kv {
             Some(recheck) => recheck.allow(&call.table, result).await,
             None => result,
         }
+    }
+
+    /// Begins a scan, and returns all its pages.
+    pub(super) async fn scan_pages(
+        &self,
+        request: Request<v1::ScanRequest>,
+    ) -> Result<Answers<v1::ScanResponse>, Status> {
+        let mut pages = ScanPages::open(self.edge.clone(), request).map_err(|error| self.refused(&error))?;
+        // If the first page fails, the whole call fails.
+        let first = match pages.next().await {
+            Ok(first) => first,
+            Err(error) => {
+                self.edge.hold_back(&error, pages.call.context.rank, self.edge.clock().now() + pages.timeout()).await;
+                return Err(to_status(&error));
+            }
+        };
+
+        let rest = stream::try_unfold(pages, |mut pages| async move {
+            match pages.is_over() {
+                true => Ok(None),
+                false => pages.next().await.map(|page| Some((page, pages))).map_err(|error| to_status(&error)),
+            }
+        });
+        Ok(Box::pin(stream::StreamExt::chain(stream::iter([Ok(first)]), rest)))
     }
 
     fn refused(&self, error: &Error) -> Status {
@@ -207,7 +235,7 @@ impl kv_server::Kv for Kv {
         let context = Context::new(deadline, Rank::TOP);
         // If the read fails, its error tells the client to try again; the refusal would say that the value is no
         // integer.
-        let current = self.edge.answer(&table, types::Request::Read(read), context).await;
+        let current = self.edge.answer(&table, &types::Request::Read(read), context).await;
         let types::Response::Values(values) = current.map_err(|error| self.refused(&error))? else {
             return Err(refusal);
         };
@@ -287,24 +315,7 @@ impl kv_server::Kv for Kv {
     type ScanStream = Answers<v1::ScanResponse>;
 
     async fn scan(&self, request: Request<v1::ScanRequest>) -> Result<Response<Self::ScanStream>, Status> {
-        let mut pages = ScanPages::open(self.edge.clone(), request).map_err(|error| self.refused(&error))?;
-        // If the first page fails, the whole call fails.
-        let first = match pages.next().await {
-            Ok(first) => first,
-            Err(error) => {
-                self.edge.hold_back(&error, pages.call.context.rank, self.edge.clock().now() + pages.timeout()).await;
-                return Err(to_status(&error));
-            }
-        };
-
-        let rest = stream::try_unfold(pages, |mut pages| async move {
-            match pages.is_over() {
-                true => Ok(None),
-                false => pages.next().await.map(|page| Some((page, pages))).map_err(|error| to_status(&error)),
-            }
-        });
-        let all = stream::StreamExt::chain(stream::iter([Ok(first)]), rest);
-        Ok(Response::new(Box::pin(all)))
+        self.scan_pages(request).await.map(streamed)
     }
 
     async fn changes_page(
@@ -326,7 +337,7 @@ impl kv_server::Kv for Kv {
         // If the first page fails, the whole call fails.
         let first = changes.next().await.map_err(|error| to_status(&error))?;
         let all = stream::StreamExt::chain(stream::iter(first.map(Ok)), changes.pages());
-        Ok(Response::new(Box::pin(all)))
+        Ok(streamed(all))
     }
 
     type PipelineStream = Answers<v1::PipelineResponse>;
@@ -345,7 +356,7 @@ impl kv_server::Kv for Kv {
             arrivals.calls.iter_mut().for_each(|(call, _)| impose(&importance, &edge, call));
             arrivals
         });
-        Ok(Response::new(Box::pin(pipeline(self.edge.clone(), caller, calls))))
+        Ok(streamed(pipeline(self.edge.clone(), caller, calls)))
     }
 }
 
@@ -412,6 +423,7 @@ impl ScanPages {
             permit: Caller::permit(&extensions),
             context: Context::new(arrived, rank),
             options: ReadOptions { size_limit: SizeLimit::on_stream(false), older: None, max_source_age },
+            account: Some(ReadAccount::default()),
             is_pipelined: false,
         };
         Ok(ScanPages { edge, call, scan, rows_left, deadline, trace: trace_of(&metadata), begun: false, over: false })
@@ -438,7 +450,13 @@ impl ScanPages {
         let latest = self.edge.clock().now() + MEMORY_WAIT_MAX;
         let until = self.deadline.map_or(latest, |deadline| deadline.min(latest));
         let page = loop {
-            let page = self.read(request.clone(), rank, is_first).await?;
+            let page = match self.read(request.clone(), rank, is_first).await {
+                Err(error) if error.reason == Reason::Overloaded && !is_first && self.edge.clock().now() < until => {
+                    runtime::sleep(OVERLOADED_PAUSE).await;
+                    continue;
+                }
+                page => page?,
+            };
             let Err(refusal) = self.edge.answers().admit(|| page.encoded_len()) else { break page };
             // The page must not use memory during the pause.
             drop(page);

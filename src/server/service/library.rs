@@ -153,6 +153,10 @@ impl Library {
             rank = importance.rank(&self.edge, default);
             let _slot = self.edge.admit()?;
             let _admitted = self.edge.processor().admit(rank)?;
+            // The libraries store this node's time, for example as the end of a lease or the deadline of a payment.
+            if effect == Effect::Change {
+                self.edge.clock().check_uncontested()?;
+            }
 
             let address = forwarded_for.or_else(|| Caller::address(&extensions));
             let subject = Arc::new(LibraryCall::new(importance.user.clone(), extensions.remove()));

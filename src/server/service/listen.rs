@@ -10,6 +10,8 @@
 //!
 //! At most [`CONNECTIONS_MAX`] connections are open. Further ones wait in the kernel's queue.
 //!
+//! A connection is *dismissed* with GOAWAY: its calls continue, and its client opens another connection for new ones.
+//!
 //! When the port closes, it still serves the connections in the kernel's queue, because their callers may have sent
 //! a request. It then waits until its connections have ended. [`GrpcConnections::abort`] ends those that take too long.
 
@@ -28,7 +30,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 use tokio_stream::wrappers::ReceiverStream;
-use tokio_util::sync::CancellationToken;
+use tokio_util::sync::{CancellationToken, WaitForCancellationFutureOwned};
 use tonic::transport::server::Connected;
 use trivet_base::runtime::{self, Clock, Guard, Guarded, Instant};
 use trivet_node::security::{Gatekeeper, MaybeTls, Peer, Port, is_handshake};
@@ -55,12 +57,19 @@ const LOG_INTERVAL: Duration = Duration::from_secs(60);
 /// client may not receive the response.
 const REFUSED_BYTES_MAX: u64 = 64 << 10;
 
+/// The methods whose streams end only when the node stops.
+const ENDLESS_METHODS: [&str; 2] = ["/trivet.v1.Kv/Pipeline", "/trivet.internal.Peer/Frames"];
+/// The prefix of the methods that only nodes call.
+const METHODS_OF_NODES: &str = "/trivet.internal.";
+
 const NOT_HTTP1: &str = "This port speaks gRPC (HTTP/2). Metrics and health are served on the node's HTTP port.\n";
 
 /// The open connections of a port.
 #[derive(Clone, Default)]
 pub struct GrpcConnections {
     open: Arc<Mutex<OpenConnections>>,
+    /// Dismisses all connections, also those that arrive later.
+    dismissal: CancellationToken,
     /// The security of the node; `None` without TLS.
     keeper: Option<Arc<Gatekeeper>>,
 }
@@ -68,14 +77,16 @@ pub struct GrpcConnections {
 #[derive(Default)]
 struct OpenConnections {
     next: u64,
-    switches: HashMap<u64, Arc<AbortSwitch>>,
+    switches: HashMap<u64, Arc<ConnectionSwitch>>,
     /// Alive while the port listens, or a connection has not finished its handshake.
     arrivals: Option<mpsc::WeakSender<io::Result<Connection>>>,
 }
 
-/// Lets [`GrpcConnections::abort`] end one connection.
-struct AbortSwitch {
+/// Ends one connection, and knows what it is used for.
+pub struct ConnectionSwitch {
     off: AtomicBool,
+    /// Fires when the connection is dismissed or has ended.
+    dismissal: CancellationToken,
     reader: AtomicWaker,
     peer: Arc<Peer>,
     /// Whether the connection had no right to stay open at the last check. Only the loss of this right aborts it,
@@ -83,9 +94,31 @@ struct AbortSwitch {
     barred: AtomicBool,
     /// Whether the connection has carried a stream of a node or of a Rust client. Such streams never end by themselves.
     has_endless_stream: AtomicBool,
+    /// Whether another node has sent requests on the connection.
+    is_of_node: AtomicBool,
 }
 
-impl AbortSwitch {
+impl ConnectionSwitch {
+    /// The switch of this connection.
+    pub fn of(connection: &Connection) -> Arc<ConnectionSwitch> {
+        connection.stream().guard().switch.clone()
+    }
+
+    /// Records that the connection carries a call of this method.
+    pub fn note_call(&self, method: &str) {
+        if ENDLESS_METHODS.contains(&method) {
+            self.has_endless_stream.store(true, Ordering::Relaxed);
+        }
+        if method.starts_with(METHODS_OF_NODES) {
+            self.is_of_node.store(true, Ordering::Relaxed);
+        }
+    }
+
+    /// Ends when the connection is dismissed or has ended.
+    pub fn dismissed(&self) -> WaitForCancellationFutureOwned {
+        self.dismissal.clone().cancelled_owned()
+    }
+
     fn abort(&self) {
         self.off.store(true, Ordering::Release);
         self.reader.wake();
@@ -95,7 +128,7 @@ impl AbortSwitch {
 impl GrpcConnections {
     /// The connections of a node with this security.
     pub fn new(keeper: Option<Arc<Gatekeeper>>) -> GrpcConnections {
-        GrpcConnections { open: Arc::default(), keeper }
+        GrpcConnections { keeper, ..GrpcConnections::default() }
     }
 
     /// Aborts all open connections.
@@ -103,10 +136,18 @@ impl GrpcConnections {
         self.switches().iter().for_each(|switch| switch.abort());
     }
 
-    /// Records that the connection of this peer carries a stream that does not end by itself.
-    pub fn note_endless_stream(&self, peer: &Arc<Peer>) {
-        if let Some(switch) = self.open.lock().switches.values().find(|switch| Arc::ptr_eq(&switch.peer, peer)) {
-            switch.has_endless_stream.store(true, Ordering::Relaxed);
+    /// Dismisses all connections, now and from now on.
+    pub fn dismiss_all(&self) {
+        self.dismissal.cancel();
+    }
+
+    /// Dismisses the open connections of clients, so that a load balancer can give them another node. Nodes mean this
+    /// very node, and a Rust client replaces its connection by itself, because its stream would outlast the dismissal.
+    pub fn dismiss_clients(&self) {
+        for switch in self.switches() {
+            if !switch.has_endless_stream.load(Ordering::Relaxed) && !switch.is_of_node.load(Ordering::Relaxed) {
+                switch.dismissal.cancel();
+            }
         }
     }
 
@@ -131,18 +172,20 @@ impl GrpcConnections {
         }
     }
 
-    fn switches(&self) -> Vec<Arc<AbortSwitch>> {
+    fn switches(&self) -> Vec<Arc<ConnectionSwitch>> {
         self.open.lock().switches.values().cloned().collect()
     }
 
     fn enter(&self, stream: MaybeTls, peer: Peer, slot: OwnedSemaphorePermit) -> Connection {
         let barred = !peer.tls && self.keeper.as_ref().is_some_and(|keeper| keeper.must_close(&peer));
-        let switch = Arc::new(AbortSwitch {
+        let switch = Arc::new(ConnectionSwitch {
             off: false.into(),
+            dismissal: self.dismissal.child_token(),
             reader: AtomicWaker::new(),
             peer: peer.into(),
             barred: barred.into(),
             has_endless_stream: false.into(),
+            is_of_node: false.into(),
         });
 
         let mut open = self.open.lock();
@@ -303,7 +346,7 @@ pub type Connection = AuthorityRewriter<Guarded<Coalescing<Watched<MaybeTls>>, C
 
 /// The entry of an open connection in [`GrpcConnections`]. Dropping it removes the connection from there.
 pub struct ConnectionEntry {
-    switch: Arc<AbortSwitch>,
+    switch: Arc<ConnectionSwitch>,
     recipient: Arc<Recipient>,
     id: u64,
     connections: GrpcConnections,
@@ -312,6 +355,7 @@ pub struct ConnectionEntry {
 
 impl Drop for ConnectionEntry {
     fn drop(&mut self) {
+        self.switch.dismissal.cancel();
         self.connections.open.lock().switches.remove(&self.id);
         gauge!(CONNECTIONS).decrement(1);
     }

@@ -4,10 +4,11 @@
 //! deadline. A call that this module refuses has no effect.
 //!
 //! How a call is processed:
-//! - `listen` accepts connections that speak HTTP/2. `authority` corrects the invalid authority that some clients send.
+//! - `listen` accepts connections that speak HTTP/2, and ends them. `authority` corrects the invalid authority that some clients send.
 //! - On a node with TLS, `guard` identifies the caller and checks its rights. `guard::methods` has the record of
 //!   each method, which nodes without TLS use too.
-//! - `addressed` refuses calls for another cluster. `inbound` reserves memory for the messages, and tonic decodes them.
+//! - `serving` refuses calls for another cluster, and all calls until the node has loaded the catalog.
+//! - `inbound` reserves memory for the messages, and tonic decodes them.
 //!   Before that, `protections` refuses an idempotency key or a condition that the method would ignore.
 //! - `kv` and `pipeline` convert each message to a plain request, which `wire` checks. `deadline` determines its
 //!   deadline, and `row_call` takes it through the next three steps.
@@ -36,7 +37,6 @@
 //!
 //! All other routing and retries are done by the node and the client.
 
-mod addressed;
 mod admin;
 mod apply;
 mod approval;
@@ -82,6 +82,7 @@ mod queue_list;
 mod queue_stream;
 mod row_call;
 mod rule;
+mod serving;
 mod settings;
 mod snapshot;
 mod steering;

@@ -29,9 +29,10 @@ impl Orders {
         request: Request<v1::ListUserOrdersRequest>,
     ) -> Result<Response<Answer<EncodedOrderPage>>, Status> {
         let max = max_source_age(request.get_ref().level);
+        let read = self.0.edge().metered_library_read(request.metadata());
         let work = move |handle: orders::Orders, params: ListParams| async move {
             let handle = handle.max_source_age(max);
-            orders::list_encoded(&handle, &params).await
+            read.run(|| orders::list_encoded(&handle, &params)).await
         };
         let place = (ORDERS_BY_USER, Some(request.get_ref().user_id.clone()));
         self.call(Method::ListUserOrders, Effect::None, place, request, work).await
@@ -189,8 +190,10 @@ impl orders_server::Orders for Orders {
 
     async fn get_order(&self, request: Request<v1::GetOrderRequest>) -> Result<Response<v1::GetOrderResponse>, Status> {
         let max = max_source_age(request.get_ref().level);
-        let work = async move |orders: orders::Orders, params: ReadParams| {
-            orders.max_source_age(max).get(&params.id, params.level).await
+        let read = self.0.edge().metered_library_read(request.metadata());
+        let work = move |orders: orders::Orders, params: ReadParams| async move {
+            let orders = orders.max_source_age(max);
+            read.run(|| orders.get(&params.id, params.level)).await
         };
         let place = (ORDERS, Some(request.get_ref().order_id.clone()));
         self.call(Method::GetOrder, Effect::None, place, request, work).await
@@ -202,11 +205,12 @@ impl orders_server::Orders for Orders {
     ) -> Result<Response<v1::UserStatsResponse>, Status> {
         let max = max_source_age(request.get_ref().level);
         let with_archived = request.get_ref().with_archived;
+        let read = self.0.edge().metered_library_read(request.metadata());
 
         let work = move |orders: orders::Orders, ReadParams { id, level }: ReadParams| async move {
             let orders = orders.max_source_age(max);
             match with_archived {
-                true => orders.totals_with_archived(&id, level).await,
+                true => read.run(|| orders.totals_with_archived(&id, level)).await,
                 false => orders.totals(&id, level).await,
             }
         };
@@ -225,8 +229,10 @@ impl orders_server::Orders for Orders {
         request: Request<v1::GetProductRequest>,
     ) -> Result<Response<v1::GetProductResponse>, Status> {
         let max = max_source_age(request.get_ref().level);
-        let work = async move |orders: orders::Orders, params: ReadParams| {
-            orders.max_source_age(max).product(&params.id, params.level).await
+        let read = self.0.edge().metered_library_read(request.metadata());
+        let work = move |orders: orders::Orders, params: ReadParams| async move {
+            let orders = orders.max_source_age(max);
+            read.run(|| orders.product(&params.id, params.level)).await
         };
         let place = (PRODUCTS, Some(request.get_ref().product_id.clone()));
         self.call(Method::GetProduct, Effect::None, place, request, work).await

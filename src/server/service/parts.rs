@@ -15,6 +15,7 @@ use bytes::Bytes;
 use futures::future::{BoxFuture, Either};
 use prost::Message;
 use tonic::Extensions;
+use trivet_base::read_allowance;
 use trivet_base::types::{Answer, Error, Limits, Page, Read, Reason, Request, Response, Result, Versioned};
 use trivet_node::router::{ANSWER_BYTES_MAX, Context};
 use trivet_node::security::{Peer, Permit};
@@ -134,7 +135,7 @@ impl SizeLimit {
         &'a self,
         edge: &'a Edge,
         table: &'a str,
-        request: Request,
+        request: &'a Request,
         context: Context,
     ) -> impl Future<Output = Result<Response>> + 'a {
         let in_parts: BoxFuture<'a, Result<Response>> = match request {
@@ -150,7 +151,7 @@ impl SizeLimit {
 
     /// Returns the values of the first keys, as many as fit. Reads the keys in groups and stops when the response is
     /// full, so that few values are read in vain. A group is so small that its response always fits in one message.
-    async fn first_values(&self, edge: &Edge, table: &str, read: Read, context: Context) -> Result<Response> {
+    async fn first_values(&self, edge: &Edge, table: &str, read: &Read, context: Context) -> Result<Response> {
         let value_bytes_max = edge.limits().value_bytes_max.max(1);
         let mut together_max = (ANSWER_BYTES_MAX / value_bytes_max).max(1);
         let mut together = (self.bytes_max / value_bytes_max).clamp(1, together_max);
@@ -160,7 +161,7 @@ impl SizeLimit {
         while values.len() < read.keys.len() {
             let end = read.keys.len().min(values.len() + together);
             let group = Read { keys: read.keys[values.len()..end].to_vec(), ..read.clone() };
-            let answers = match edge.answer(table, Request::Read(group), context).await {
+            let answers = match edge.answer(table, &Request::Read(group), context).await {
                 Ok(Response::Values(answers)) => answers,
                 Ok(_) => return Err(Error::internal("the response to a read has the wrong type")),
                 // The group was too long: a merged document of a view can be larger than the limit on values.
@@ -186,6 +187,7 @@ impl SizeLimit {
                 }
                 values.push(answer);
             }
+            read_allowance::hold(bytes).await;
 
             // Most values are far below the maximum, so the groups may grow.
             together = (2 * together).min(together_max);
@@ -194,8 +196,8 @@ impl SizeLimit {
     }
 
     /// Reads all requested versions and combines the node's pages into one.
-    async fn whole_history(&self, edge: &Edge, table: &str, request: Request, context: Context) -> Result<Response> {
-        let Request::History { key, mut before, rows_max } = request else {
+    async fn whole_history(&self, edge: &Edge, table: &str, request: &Request, context: Context) -> Result<Response> {
+        let Request::History { key, mut before, rows_max } = request.clone() else {
             return Err(Error::internal("a request for the history of a key has the wrong type"));
         };
 
@@ -204,12 +206,13 @@ impl SizeLimit {
         loop {
             let rows_max = rows_max - whole.rows.len();
             let next = Request::History { key: key.clone(), before, rows_max };
-            let Response::Page(Answer { header, body: page }) = edge.answer(table, next, context).await? else {
+            let Response::Page(Answer { header, body: page }) = edge.answer(table, &next, context).await? else {
                 return Err(Error::internal("the response to a request for the history of a key has the wrong type"));
             };
 
             bytes += page.rows.iter().map(|row| row.value.as_ref().map_or(0, Bytes::len)).sum::<usize>();
             self.check(bytes, ASK_FOR_LESS).inspect_err(|error| edge.meters().failed(error))?;
+            read_allowance::hold(bytes).await;
 
             before = page.rows.last().map(|row| row.timestamp);
             let is_last = page.cursor.is_none() || before.is_none() || page.rows.len() >= rows_max;

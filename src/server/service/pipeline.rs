@@ -16,7 +16,7 @@
 //! Limits: a stream has at most [`CALLS_MAX`] calls and [`BYTES_MAX`] bytes of requests in progress. At the limit, the
 //! node stops reading from the stream, and HTTP/2's flow control makes the sender wait. If more than [`FLUSH_BYTES`] of
 //! answers or [`FLUSH_GETS`] gets are ready, further answers go into the next message. `inbound` reads the calls, and
-//! refuses those for which the node has no memory.
+//! refuses those for which the node has no memory. Large reads wait for the stream's share of the memory for reads.
 //!
 //! The stream ends when the client has closed its side and every answer is sent. When the node stops, it still reads
 //! calls for [`LINGER`] and refuses each of them, so that the callers know that these calls had no effect. Then the
@@ -51,6 +51,7 @@ use self::work::{EntryResult, EntryWork, FinishedEntry, StartedEntry, serve_entr
 use super::edge::{Edge, stopping_error};
 use super::inbound::{Arrivals, Reservation};
 use super::metrics::Method;
+use super::outbound::StreamShare;
 use super::parts::{ASK_FOR_LESS, Caller, SizeLimit};
 
 /// Maximum number of calls in progress on one stream. This is enough for hundreds of concurrent callers. A higher limit
@@ -92,6 +93,7 @@ where
         waiting_bytes: 0,
         refused: Vec::new(),
         memory: edge.budget().reservation(),
+        reads: edge.answers().reads().stream_share(),
         running: FuturesUnordered::new(),
         calls: 0,
         running_bytes: 0,
@@ -131,6 +133,8 @@ struct Pipeline<S, F, Fut> {
     refused: Vec<Answer>,
     /// The memory of the waiting and the running calls.
     memory: Reservation,
+    /// The memory that the running reads may reserve.
+    reads: StreamShare,
     running: FuturesUnordered<Fut>,
     /// Number of running calls.
     calls: usize,
@@ -205,7 +209,7 @@ where
 
     fn start(&mut self, call: Call, size: usize, at: Instant) {
         self.count(size);
-        let work = EntryWork::Call(Box::new(call), self.address, self.permit.clone());
+        let work = EntryWork::Call(Box::new(call), self.address, self.permit.clone(), Some(self.reads.clone()));
         self.running.push((self.serve)(StartedEntry { edge: self.edge.clone(), work, size, at }));
     }
 
@@ -313,6 +317,7 @@ where
         let mut answers = std::mem::take(&mut self.refused);
         let mut bytes = 0;
         let mut gets = 0;
+        let mut discarded_bytes = 0;
         let mut now = None;
         let bytes_max = if self.edge.answers().is_exhausted() { SCARCE_FLUSH_BYTES } else { FLUSH_BYTES };
 
@@ -354,8 +359,12 @@ where
                     Err(error) => answer.answer = Some(v1::answer::Answer::Failure(to_failure(&error))),
                 }
                 gets += usize::from(matches!(finished.method, Some(Method::Get)));
+                if let Some(v1::answer::Answer::NeededBytes(needed)) = answer.answer {
+                    discarded_bytes += needed as usize;
+                }
             }
-            self.flushing = gets >= FLUSH_GETS;
+            // A request for memory is short, but has cost a large read. Hundreds in one message would all be late.
+            self.flushing = gets >= FLUSH_GETS || discarded_bytes >= FLUSH_BYTES;
         }
 
         assert!(gets < 2 * FLUSH_GETS, "one message answers {gets} gets, as many as two full batches");
@@ -484,7 +493,7 @@ mod tests {
         let at = edge.clock().now();
         let size = size_of_val(&serve_entry(StartedEntry {
             edge,
-            work: EntryWork::Call(Box::new(get(1, "k")), None, None),
+            work: EntryWork::Call(Box::new(get(1, "k")), None, None, None),
             size: 0,
             at,
         }));
@@ -608,6 +617,23 @@ mod tests {
             sizes.push(response.expect("no failure").answers.len());
         }
         assert_eq!(sizes, [2, 2, 1]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn reads_beyond_the_reservation_of_their_sender_ask_for_memory_one_by_one() {
+        let large = crate::service::EntryPoint::Fake(Arc::new(|_, _| {
+            Box::pin(async {
+                trivet_base::read_allowance::hold(FLUSH_BYTES).await;
+                unreachable!("the sender has reserved less")
+            })
+        }));
+        let edge = Edge::new(large, Limits::default(), Clock::system());
+        let calls = (0..3).map(|id| Call { reserved_bytes: 1_000, ..get(id, "k") }).collect();
+        let stream = pipeline(edge, None, futures::stream::iter([message(calls)]));
+
+        let messages: Vec<_> = stream.map(|response| response.expect("no failure").answers).collect().await;
+        let needed = |id| vec![Answer { id, answer: Some(answer::Answer::NeededBytes(FLUSH_BYTES as u64)) }];
+        assert_eq!(messages, [0, 1, 2].map(needed));
     }
 
     #[tokio::test(start_paused = true)]

@@ -196,8 +196,10 @@ impl queue_server::Queue for Queues {
     }
 
     async fn get(&self, request: Request<v1::JobRequest>) -> Answered<v1::Job> {
-        self.call(Method::QueueRead, request, |call, message| async move {
-            Ok(call.job(&message.queue, &message.key).await?.get(&message.key).await?.into())
+        let read = self.0.edge().metered_library_read(request.metadata());
+        self.call(Method::QueueRead, request, move |call, message| async move {
+            let queue = call.job(&message.queue, &message.key).await?;
+            Ok(read.run(|| queue.get(&message.key)).await?.into())
         })
         .await
     }
@@ -235,17 +237,21 @@ impl queue_server::Queue for Queues {
     }
 
     async fn count(&self, request: Request<v1::CountRequest>) -> Answered<v1::CountResponse> {
-        self.call(Method::QueueRead, request, |call, message| async move {
+        let read = self.0.edge().metered_library_read(request.metadata());
+        self.call(Method::QueueRead, request, move |call, message| async move {
             let limit = if message.limit == 0 { COUNTED_MAX } else { message.limit };
-            Ok(call.queue(&message.queue).await?.count(Some(limit)).await?.into())
+            let queue = call.queue(&message.queue).await?;
+            Ok(read.run(|| queue.count(Some(limit))).await?.into())
         })
         .await
     }
 
     async fn list_dead(&self, request: Request<v1::ListDeadRequest>) -> Answered<v1::ListDeadResponse> {
-        self.call(Method::QueueRead, request, |call, message| async move {
+        let read = self.0.edge().metered_library_read(request.metadata());
+        self.call(Method::QueueRead, request, move |call, message| async move {
             let limit = if message.limit == 0 { DEAD_PAGE_MAX } else { message.limit as usize };
-            let page = call.queue(&message.queue).await?.dead(message.after.as_deref(), limit).await?;
+            let queue = call.queue(&message.queue).await?;
+            let page = read.run(|| queue.dead(message.after.as_deref(), limit)).await?;
             Ok(v1::ListDeadResponse { jobs: page.jobs.into_iter().map(Into::into).collect(), next: page.next })
         })
         .await

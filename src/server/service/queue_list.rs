@@ -8,6 +8,7 @@ use trivet_wire::proto::queue::v1;
 
 use super::guard::visible::Visible;
 use super::library::AdmittedCall;
+use super::outbound::ReadAccount;
 
 /// Maximum number of queues in a page.
 const PAGE_MAX: usize = 100;
@@ -47,7 +48,11 @@ pub async fn page(
 }
 
 async fn counted(call: &AdmittedCall, name: String, limit: u64, until: Instant) -> v1::QueueInfo {
-    let counted = timeout_at(until, async { call.queue(&name).await?.count(Some(limit)).await }).await;
+    let count = async {
+        let queue = call.queue(&name).await?;
+        call.edge().metered(Some(&ReadAccount::default()), until).run(|| queue.count(Some(limit))).await
+    };
+    let counted = timeout_at(until, count).await;
     let (counts, error) = match counted {
         Some(Ok(counts)) => (Some(counts.into()), String::new()),
         Some(Err(error)) => (None, error.to_string()),

@@ -28,7 +28,7 @@ use super::edge::{Edge, stopping_error};
 use super::importance::Importance;
 use super::library::Library;
 use super::metrics::Method;
-use super::outbound::Recipient;
+use super::outbound::{Recipient, streamed};
 use super::parts::Caller;
 use super::queue::{allow_queue, lease, while_allowed};
 use super::steering::CallSender;
@@ -118,7 +118,7 @@ pub async fn open(
         }
         .boxed()
     });
-    opened.await
+    opened.await.map(|response| streamed(response.into_inner()))
 }
 
 async fn response(queue: Queue, jobs: Vec<Job>) -> v1::ReceiveResponse {

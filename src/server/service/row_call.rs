@@ -14,16 +14,20 @@ use std::time::Duration;
 
 use futures::FutureExt;
 use trivet_base::runtime::{self, Instant, Wait, waiting};
-use trivet_base::types::{Error, Request, Response, Result};
+use trivet_base::types::{Error, Limits, Request, Response, Result};
 use trivet_node::router::Context;
 use trivet_node::security::Permit;
 
 use super::edge::Edge;
 use super::measure::{SentBy, TraceContext};
 use super::metrics::Method;
+use super::outbound::ReadAccount;
 use super::parts::SizeLimit;
 use super::steering::{CallSender, Steered};
 use super::subjects::RowSubject;
+
+/// A page with a higher limit of rows is probably large.
+const SHORT_PAGE_ROWS_MAX: usize = 128;
 
 /// Everything about a call except its request, which the execution consumes.
 pub struct RowCall {
@@ -40,6 +44,8 @@ pub struct RowCall {
     /// The deadline, and the rank before any rule has changed it.
     pub context: Context,
     pub options: ReadOptions,
+    /// Where a read reserves memory. `None` for a part of a call of this node's own client.
+    pub account: Option<ReadAccount>,
     /// Only for a pipelined call does the monitor record an excessive source age as a failure.
     pub is_pipelined: bool,
 }
@@ -71,10 +77,10 @@ impl RowCall {
         let subject = self.subject(&request);
         async move {
             let result = if steered.wait.is_zero() && self.options.older.is_none() {
-                let work = pin!(self.send(edge, request, self.context_of(&steered)));
+                let work = pin!(self.send(edge, &request, self.context_of(&steered)));
                 self.measure(edge, &subject, trace, work).await
             } else {
-                let work = Box::pin(self.send_late_or_older(edge, request, &steered));
+                let work = Box::pin(self.send_late_or_older(edge, &request, &steered));
                 self.measure(edge, &subject, trace, work).await
             };
 
@@ -134,14 +140,16 @@ impl RowCall {
     fn send<'a>(
         &'a self,
         edge: &'a Edge,
-        request: Request,
+        request: &'a Request,
         context: Context,
     ) -> impl Future<Output = Result<Response>> {
-        self.options.size_limit.execute(edge, &self.table, request, context)
+        let account = self.account.as_ref().filter(|_| !request.is_write());
+        let begin = move || self.options.size_limit.execute(edge, &self.table, request, context);
+        edge.metered(account, context.deadline).run_expecting(expected_bytes(request, edge.limits()), begin)
     }
 
     /// Sends a request that a rule delays, or a read that accepts an older state from any replica.
-    async fn send_late_or_older(&self, edge: &Edge, request: Request, steered: &Steered) -> Result<Response> {
+    async fn send_late_or_older(&self, edge: &Edge, request: &Request, steered: &Steered) -> Result<Response> {
         if !steered.wait.is_zero() {
             waiting(Wait::Queue, pin!(runtime::sleep(steered.wait))).await;
         }
@@ -160,6 +168,16 @@ impl RowCall {
             }
         }
 
-        self.send(edge, older, context).await.map(|response| response.degraded(level))
+        self.send(edge, &older, context).await.map(|response| response.degraded(level))
     }
+}
+
+/// The memory that a read probably needs. A request that waits for changes would keep it while nothing happens.
+pub fn expected_bytes(request: &Request, limits: &Limits) -> usize {
+    let is_large = match request {
+        Request::Scan(scan) => scan.rows_max > SHORT_PAGE_ROWS_MAX && !scan.count_only,
+        Request::Changes(changes) => changes.wait.is_zero() || changes.until.is_some(),
+        _ => false,
+    };
+    if is_large { limits.page_bytes_max } else { 0 }
 }

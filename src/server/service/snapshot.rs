@@ -71,11 +71,11 @@ impl SnapshotReads for LocalReads<'_> {
             let context = Context { beyond_cut: self.beyond_cut, ..Context::new(until, Rank::TOP) };
             if let (ReadLevel::Linearizable, Some((node, _))) = (level, edge.entry_point().node()) {
                 // The read comes first, because it names the cause if the shard is down.
-                edge.answer(&table, read.clone(), context).await?;
+                edge.answer(&table, &read, context).await?;
                 node.router().await_transactions(&table, &key, until).await?;
             }
 
-            match edge.answer(&table, read, context).await? {
+            match edge.answer(&table, &read, context).await? {
                 Response::Values(mut values) => values.pop().map(|value| value.header).ok_or_else(wrong_type),
                 _ => Err(wrong_type()),
             }

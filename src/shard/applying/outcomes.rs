@@ -254,6 +254,8 @@ pub struct RecentOutcomes {
     /// the tree, which stay in the processor's cache.
     records: BTreeMap<ByAge, OutcomeRecord>,
     covered_from_ms: u64,
+    /// The requests that `records` lacks, by client.
+    evicted: SeenRequests,
     records_max: usize,
     /// The size of the values in `records`.
     observed_bytes: usize,
@@ -283,6 +285,7 @@ impl RecentOutcomes {
         RecentOutcomes {
             records: BTreeMap::new(),
             covered_from_ms,
+            evicted: SeenRequests::all_before(covered_from_ms),
             records_max,
             observed_bytes: 0,
             memory: 0,
@@ -295,6 +298,7 @@ impl RecentOutcomes {
     /// [`trim`](RecentOutcomes::trim) stay until the next one, because they may not be stored yet.
     pub fn forget_until(&mut self, issued_max_ms: u64) {
         self.covered_from_ms = self.covered_from_ms.max(issued_max_ms.saturating_add(1));
+        self.evicted.merge(&SeenRequests::all_before(issued_max_ms.saturating_add(1)));
         self.carrying.forget_until(issued_max_ms);
     }
 
@@ -313,7 +317,12 @@ impl RecentOutcomes {
             return SeenRequests::default();
         }
 
-        let mut seen = SeenRequests::all_before(self.covered_from_ms.min(state.issued_max_ms.saturating_add(1)));
+        // Clients whose requests have all expired need no space in the summary.
+        let mut by_client = SeenRequests::all_before(state.requests_from_ms);
+        by_client.merge(&self.evicted);
+
+        let before_ms = self.covered_from_ms.min(state.issued_max_ms.saturating_add(1));
+        let mut seen = SeenRequests::all_before(before_ms).narrowed(by_client);
         for (_, request, _) in self.records.keys().filter(|(_, _, anchor)| state.owns(anchor)) {
             seen.insert(request);
         }
@@ -354,22 +363,27 @@ impl RecentOutcomes {
 
 impl Evict for RecentOutcomes {
     fn memory(&self) -> usize {
-        self.memory
+        self.memory + self.evicted.memory_of_clients()
     }
 
     fn evict_to(&mut self, bytes_max: usize) {
         while let Some((&(issued_ms, ..), _)) = self.records.first_key_value() {
             let is_full = self.records.len() > self.records_max || self.observed_bytes > OBSERVED_BYTES_MAX;
-            if is_full || self.memory > bytes_max {
+            if is_full || self.memory() > bytes_max {
                 // The other records of this millisecond go too, because the cache no longer covers it.
                 self.covered_from_ms = self.covered_from_ms.max(issued_ms.saturating_add(1));
             } else if issued_ms >= self.covered_from_ms {
                 break;
             }
 
-            if let Some(((.., anchor), oldest)) = self.records.pop_first() {
+            if let Some(((_, request, anchor), oldest)) = self.records.pop_first() {
+                self.evicted.insert_client(&request);
                 self.note_removed(&anchor, oldest);
             }
+        }
+
+        if self.memory() > bytes_max {
+            self.evicted = SeenRequests::all_before(self.covered_from_ms);
         }
     }
 }
@@ -393,6 +407,8 @@ pub fn observed_value(verdict: &mut Verdict) -> Option<&mut Bytes> {
 
 #[cfg(test)]
 mod tests {
+    use trivet_base::types::{Epoch, TableId};
+
     use super::*;
 
     fn at(sequence: u64, issued_ms: u64) -> OutcomeKey {
@@ -483,11 +499,30 @@ mod tests {
     }
 
     #[test]
+    fn a_summary_knows_the_clients_of_evicted_requests() {
+        let mut state = State::fresh(TableId(1), Bytes::new(), Bytes::from_static(b"z"), Epoch(1));
+        state.issued_max_ms = 2_010;
+        let mut cache = RecentOutcomes::new(0, 4);
+        for number in 1..=10 {
+            cache.insert(at(number, 2_000 + number), record());
+            cache.trim();
+        }
+
+        let of_slow_client = RequestId { client: 2, sequence: 1, issued_ms: 1_000 };
+        assert!(!cache.seen_by(&state).may_contain(&of_slow_client));
+        for bytes_max in [usize::MAX, 0] {
+            cache.evict_to(bytes_max);
+            assert!((1..=10).all(|number| cache.seen_by(&state).may_contain(&at(number, 2_000 + number).1)));
+        }
+    }
+
+    #[test]
     fn requests_that_the_memory_budget_evicts_are_looked_up_on_the_disk() {
         let mut cache = RecentOutcomes::new(0, 100);
         (1..=10).for_each(|number| cache.insert(at(number, number), record()));
 
-        cache.evict_to(cache.memory() / 2);
+        // Half of the records, and the entry of their client.
+        cache.evict_to(cache.memory() / 2 + 100);
         assert_eq!(cache.find(&at(5, 5)), CachedOutcome::Unknown);
         assert_eq!(cache.find(&at(6, 6)), CachedOutcome::Seen(&record()));
 

@@ -111,8 +111,10 @@ impl Shard {
     /// of the clocks that the state machine would wrongly refuse the original id as expired.
     ///
     /// Errors if the id's date is far in the future: `NOT_READY` while most machine clocks agree on a time that this
-    /// node has not adopted yet, otherwise `INVALID_REQUEST`. Also the errors of [`Shard::confirm`].
+    /// node has not adopted yet, otherwise `INVALID_REQUEST`. Also the errors of [`Shard::confirm`], and
+    /// `NOT_READY` while this node cannot rely on its time.
     pub(crate) async fn date(&self, request: RequestId, deadline: Instant) -> Result<RequestId> {
+        self.check_time()?;
         let now_ms = self.clock.wall_ms();
         if request.issued_ms > now_ms.saturating_add(REQUEST_RETENTION_MS) {
             let disputed = self.clock.keeper().is_some_and(|keeper| keeper.is_disputed());

@@ -26,7 +26,9 @@ use trivet_storage::LogWriter;
 use trivet_wire::proto::internal as log;
 
 use crate::applying::outcomes::CARRYING_HISTORY_MS_MIN;
+use crate::applying::redating::AHEAD_MS;
 use crate::applying::work_limits::is_deferral;
+use crate::handle::Shard;
 use crate::metrics;
 use crate::proposing::proposal;
 use crate::shared::SharedState;
@@ -76,6 +78,8 @@ pub struct ShardQueue {
     shared: Arc<SharedState>,
     /// How long the table keeps replaced versions, in milliseconds.
     pub history_ms: AtomicU64,
+    /// When the table was created, as a timestamp. Zero if that is not known.
+    created: AtomicU64,
     /// Decides which writes the shard refuses.
     pub admission: Admission,
     /// Number of commands that wait to be proposed.
@@ -90,15 +94,34 @@ impl ShardQueue {
             guest: is_guest.then(|| shared.state.load().epoch),
             shared,
             history_ms: AtomicU64::new(history_ms),
+            created: AtomicU64::new(0),
             admission: Admission::new(QUEUE_WAIT_MAX, now),
             queued: AtomicUsize::new(0),
         }
+    }
+
+    /// The earliest timestamp of the shard's next entry, if this node's time is `wall`.
+    fn earliest(&self, wall: Timestamp) -> Timestamp {
+        let earliest = wall.max(self.shared.state.load().last_timestamp);
+
+        // A creation that is further ahead would make the shard refuse the request ids of its first writes.
+        let created = Timestamp(self.created.load(Ordering::Relaxed));
+        let is_near = created.millis() < wall.millis().saturating_add(AHEAD_MS);
+        if is_near { earliest.max(created.next()) } else { earliest }
     }
 
     /// Reserves a place in the shard's queue. `None` if the queue is full.
     pub fn place(self: &Arc<ShardQueue>) -> Option<QueueSlot> {
         let place = QueueSlot(self.clone());
         (self.queued.fetch_add(1, Ordering::Relaxed) < QUEUE_COMMANDS_MAX).then_some(place)
+    }
+}
+
+impl Shard {
+    /// Sets when the table was created. This replica then stamps only later versions, even if its clock is behind.
+    #[doc(hidden)]
+    pub fn set_created(&self, created: Timestamp) {
+        self.shard_queue.created.store(created.0, Ordering::Relaxed);
     }
 }
 
@@ -410,7 +433,7 @@ impl ProposalBuilder {
         // If this node's clock is behind the shard's last timestamp, use that timestamp. The state machine gives
         // commands later timestamps in any case, but it also uses `stamped` to refuse requests that were issued far in
         // the future.
-        part.stamped = self.wall.max(shard_queue.shared.state.load().last_timestamp).0;
+        part.stamped = shard_queue.earliest(self.wall).0;
         part.versions_carry_outcomes = shard_queue.history_ms.load(Ordering::Relaxed) >= CARRYING_HISTORY_MS_MIN;
 
         shard_queue.admission.complete(u32::try_from(size.commands).unwrap_or(u32::MAX));

@@ -3,10 +3,12 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use trivet_base::read_allowance;
 use trivet_base::runtime::{Wait, waiting};
 use trivet_base::types::{Error, Result, Timestamp};
+use trivet_storage::misses::{self, Oversized};
 use trivet_storage::mvcc::{self, Version};
-use trivet_storage::{self as storage, Engine, Lookup, Tier, misses};
+use trivet_storage::{self as storage, Engine, Lookup, Tier};
 
 use crate::metrics;
 
@@ -18,28 +20,37 @@ pub(super) struct Lookups<'a> {
     at: Timestamp,
     /// The remaining results of the last read from the disk.
     read: std::vec::IntoIter<storage::Result<Option<Version>>>,
+    /// The size of the values so far.
+    bytes: usize,
 }
 
 impl<'a> Lookups<'a> {
     /// Begins before the first key.
     pub fn new(engine: &'a Arc<dyn Engine>, keys: &'a [Bytes], at: Timestamp) -> Lookups<'a> {
-        Lookups { engine, keys, at, read: Default::default() }
+        Lookups { engine, keys, at, read: Default::default(), bytes: 0 }
     }
 
-    /// The version of the next key, if it has one. Returns `None` after the last key.
+    /// The version of the next key, if it has one. Returns `None` after the last key. The values count for the
+    /// allowance of the read.
     pub async fn next(&mut self) -> Result<Option<Option<Version>>> {
         loop {
+            read_allowance::hold(self.bytes).await;
             if let Some(version) = self.read.next() {
-                return Ok(Some(version?));
+                return Ok(Some(self.count(version?)));
             }
             if self.keys.is_empty() {
                 return Ok(None);
             }
             if let Some(version) = self.next_cached()? {
-                return Ok(Some(version));
+                return Ok(Some(self.count(version)));
             }
             waiting(Wait::Disk, Box::pin(self.read_from_disk())).await?;
         }
+    }
+
+    fn count(&mut self, version: Option<Version>) -> Option<Version> {
+        self.bytes += version.as_ref().and_then(|version| version.value.as_ref()).map_or(0, Bytes::len);
+        version
     }
 
     fn next_cached(&mut self) -> Result<Option<Option<Version>>> {
@@ -53,9 +64,18 @@ impl<'a> Lookups<'a> {
     }
 
     async fn read_from_disk(&mut self) -> Result<()> {
-        let read = misses::read(self.engine, self.keys, self.at).await.ok_or_else(|| {
+        let allowed = read_allowance::current().unwrap_or(usize::MAX);
+        let read = misses::read_within(self.engine, self.keys, self.at, allowed).await.ok_or_else(|| {
             Error::internal("a disk read did not finish: the node is stopping or has failed; see its log")
         })?;
+        let read = match read {
+            Ok(read) => read,
+            Err(Oversized(bytes)) => {
+                read_allowance::hold(self.bytes + bytes).await;
+                return Ok(());
+            }
+        };
+
         ::metrics::counter!(metrics::READS_FROM_DISK).increment(read.len() as u64);
         self.keys = &self.keys[read.len()..];
         self.read = read.into_iter();

@@ -24,7 +24,7 @@
 //!
 //! `age` explains proofs, and `gate` obtains them. Three files have special reads: `cached` never waits, `settled`
 //! reads at the versions of a view's cut, and `sealed` reads the last state of a sealed replica, which refuses the
-//! reads above.
+//! reads above. `lookups` and `pages` read the storage, within the memory that the call may hold.
 //!
 //! `as_of` needs no proof, because timestamps in a shard only grow. Once a replica has applied a version from after the
 //! requested time, nothing can be written at or before that time any more, neither in this shard nor in the children of
@@ -35,17 +35,20 @@ mod cached;
 mod freshness;
 pub mod gate;
 mod lookups;
+mod pages;
 mod sealed;
 mod settled;
 
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet_base::runtime::{Instant, SEEN_AHEAD_MAX_MS, Wait, sleep, spawn_blocking, timeout_at, waiting};
+use trivet_base::read_allowance;
+use trivet_base::runtime::{Instant, SEEN_AHEAD_MAX_MS, sleep, timeout_at};
 use trivet_base::types::{Epoch, Error, ReadLevel, Reason, Result, Timestamp, Versioned};
 use trivet_storage::mvcc::{self, Version};
 
 use self::lookups::Lookups;
+use self::pages::{PageMemory, read_page};
 pub use self::settled::ShardSnapshots;
 use crate::applying::evaluate::{live, within_history};
 use crate::applying::scratch::is_settled;
@@ -203,14 +206,17 @@ impl Shard {
         let scanned = match scan.read_cached(&*self.engine, &page.start, &page.end) {
             Some(scanned) => scanned,
             None => {
-                let engine = self.engine.clone();
-                let page = page.clone();
-                let read = spawn_blocking(move || scan.read(&*engine, &page.start, &page.end));
-                waiting(Wait::Disk, read).await.map_err(|_| {
-                    Error::internal("a scan did not finish: the node is stopping or has failed; see its log")
-                })??
+                let prepare = |bytes_max| {
+                    let engine = self.engine.clone();
+                    let page = page.clone();
+                    let scan = mvcc::IndexedScan { limits: mvcc::ScanLimits { bytes_max, ..limits }, ..scan };
+                    move || scan.read(&*engine, &page.start, &page.end)
+                };
+                read_page(bytes_max, prepare).await?
             }
         };
+
+        read_allowance::hold(scanned.bytes()).await;
         Ok((ShardPage { rows: scanned.rows, count: scanned.count, next: scanned.next }, scanned.ran_out_ms))
     }
 
@@ -236,12 +242,14 @@ impl Shard {
             return Err(self.wrong_epoch());
         }
 
-        let engine = self.engine.clone();
         let before = before.min(Timestamp(state.rounds.visible_until().0.saturating_add(1)));
-        let read = spawn_blocking(move || mvcc::history(&*engine, &key, before, rows_max, bytes_max));
-        let mut versions = waiting(Wait::Disk, read).await.map_err(|_| {
-            Error::internal("a read of a key's history did not finish: the node is stopping or has failed; see its log")
-        })??;
+        let prepare = |bytes_max| {
+            let engine = self.engine.clone();
+            let key = key.clone();
+            move || mvcc::history(&*engine, &key, before, rows_max, bytes_max)
+        };
+        let mut versions = read_page(bytes_max, prepare).await?;
+        read_allowance::hold(versions.bytes()).await;
 
         // Of the versions at or before the horizon, only the newest is certain to exist on every replica, so leave out
         // the older ones. Read the horizon after the versions: it may have advanced while the read waited for the disk.

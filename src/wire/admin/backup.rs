@@ -69,8 +69,10 @@ impl From<v1::StoredToken> for (String, Token) {
 }
 
 impl From<Policy> for v1::AccessExport {
-    /// Leaves out the tokens of logins, and whether authentication is enforced.
-    fn from(Policy { settings, roles, users, tokens }: Policy) -> v1::AccessExport {
+    /// Leaves out the tokens of logins, the old secrets of renewed tokens, and whether authentication is enforced.
+    fn from(policy: Policy) -> v1::AccessExport {
+        let tokens = policy.program_tokens().map(|(name, token)| (name.clone(), token.clone()).into()).collect();
+        let Policy { settings, roles, users, .. } = policy;
         let role = |(name, role): (String, Role)| {
             let grants = role.grants.iter().map(Into::into).collect();
             v1::RoleInfo { name, grants }
@@ -78,7 +80,7 @@ impl From<Policy> for v1::AccessExport {
         v1::AccessExport {
             roles: roles.into_iter().map(role).collect(),
             users: users.into_iter().map(Into::into).collect(),
-            tokens: tokens.into_iter().filter(|(_, token)| token.user.is_none()).map(Into::into).collect(),
+            tokens,
             audited: settings.audited,
         }
     }

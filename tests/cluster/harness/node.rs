@@ -113,6 +113,14 @@ impl Node {
         self.pid().is_some_and(|pid| waitid(WaitId::Pid(pid), look).is_ok_and(|ended| ended.is_none()))
     }
 
+    /// The most resident memory that the process has had so far.
+    pub fn peak_bytes(&self) -> u64 {
+        let process = self.process.as_ref().expect("the node was started");
+        let status = std::fs::read_to_string(format!("/proc/{}/status", process.id())).expect("a status");
+        let kibibytes = status.lines().find_map(|line| line.strip_prefix("VmHWM:")?.strip_suffix("kB"));
+        kibibytes.expect("a peak").trim().parse::<u64>().expect("a number") << 10
+    }
+
     fn pid(&self) -> Option<Pid> {
         self.process.as_ref().map(Pid::from_child)
     }

@@ -17,4 +17,5 @@ mod reads;
 mod roles;
 mod security;
 mod takeovers;
+mod timeouts;
 mod views;

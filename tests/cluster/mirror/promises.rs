@@ -196,17 +196,17 @@ async fn a_promotion_that_cannot_list_the_clients_that_are_ahead_refuses_all_the
         let request = Some(RequestId { client, sequence: 1, issued_ms });
         Transaction { request, ..add(0, 0) }
     };
-    for client in 1..=300 {
+    for client in 1..=1_100 {
         east.client.commit(of_client(client, ahead_ms + client)).await.expect("applied");
     }
     west.catch_up();
 
     west.fails("mirror switch", 1, "cannot list the clients");
     west.fails("mirror promote --accept-loss", 0, "could not list the clients");
-    for (client, issued_ms) in [(1, ahead_ms + 1), (300, ahead_ms + 300), (301, now_ms())] {
+    for (client, issued_ms) in [(1, ahead_ms + 1), (1_100, ahead_ms + 1_100), (1_101, now_ms())] {
         fails(west.client.commit(of_client(client, issued_ms)).await, Reason::RequestExpired, "former primary");
     }
-    assert_eq!(west.rows("t").await["count"], "300");
+    assert_eq!(west.rows("t").await["count"], "1100");
 }
 
 #[tokio::test(flavor = "multi_thread")]

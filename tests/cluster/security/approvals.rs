@@ -96,6 +96,7 @@ async fn each_kind_of_change_runs_only_after_its_approval() {
         ("role create shop --table h --allow read", "allow: read"),
         ("user create dan --role shop --password-file password", "password: (not stored"),
         ("token create app --role shop", "roles: shop"),
+        ("token renew app --overlap 1h", "renew token app"),
         ("token revoke app", "revoke token app"),
         ("auth audit --writes h", "patterns: h"),
     ] {

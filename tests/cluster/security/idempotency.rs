@@ -96,6 +96,51 @@ async fn callers_submit_and_move_orders_with_the_same_key() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice partial"]
+async fn a_repeat_with_the_new_secret_of_a_token_takes_no_second_effect() {
+    let cluster = Secured::of(1);
+    cluster.admin("table create t --hash --shards 1");
+    cluster.admin("order setup --deadline 60s");
+    cluster.write("old", &cluster.admin("token create shop --role admin --expires 90d"));
+    let order = cluster.admin("order create --user ana --key cart-1 --amount 50");
+    let order = order.split_whitespace().nth(1).expect("the id of the order");
+    cluster.admin(&format!("order transition {order} paid --who till"));
+
+    let write_once = async |secret: &str| {
+        let refund = json!({ "orderId": order, "who": "returns", "refund": "10" });
+        let refunded = post(&cluster, secret, "return-81", "/trivet.orders.v1.Orders/UpdateOrder", refund).await;
+        assert_eq!(refunded["order"]["refunded"], "10.00", "{secret}: {refunded}");
+        let sum = post(&cluster, secret, "visit", "/v1/tables/t/rows/n/increment", json!({ "by": 1 })).await;
+        assert_eq!(sum["value"], "1", "{secret}: {sum}");
+    };
+    write_once("old").await;
+
+    // The answer to the first renewal is lost.
+    cluster.refuses("--cert tls token create shop --role admin", 1, "trivet token renew");
+    cluster.admin("token renew shop");
+    let renewed = cluster.run("--cert tls token renew shop --output json").json();
+    assert!(renewed["expires"].is_string(), "{renewed}");
+    cluster.write("new", renewed["token"].as_str().expect("a secret"));
+    write_once("new").await;
+    write_once("old").await;
+    assert!(cluster.read("node1/audit.log").contains("RenewToken"));
+
+    cluster.admin("backup place --users");
+    let restored = Secured::of(1);
+    restored.admin(&format!("restore {} --users --table t", cluster.path("place")));
+    assert!(!restored.admin("token list").contains("shop~old"));
+    restored.write("new", &cluster.read("new"));
+    restored.run("--ca ca/ca.crt --token-file new get t n").ok();
+
+    let is_valid = |secret: &str| cluster.run(&format!("--ca ca/ca.crt --token-file {secret} get t n")).code == 0;
+    cluster.admin("token revoke shop~old1");
+    assert_eq!(["old", "new"].map(is_valid), [false, true]);
+    cluster.write("newest", &cluster.admin("token renew shop"));
+    cluster.admin("token revoke shop");
+    assert_eq!(["new", "newest"].map(is_valid), [false, false]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice owners"]
 async fn a_forwarded_change_of_an_order_keeps_the_keys_the_rights_and_the_audit_record_of_its_caller() {
     let cluster = Secured::prepare(Cluster::of_nodes(3, Node::relax_timers)).start();

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::tables::NEXT;
 use super::{Draft, Write};
-use crate::access::{PolicyChange, Settings};
+use crate::access::{Policy, PolicyChange, Renewal, Settings};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{RowKey, encode_row};
 use crate::types::{Action, Error, Level, Operation, Result};
@@ -22,9 +22,20 @@ pub fn change_access(directory: &Directory, change: PolicyChange, now_ms: u64) -
         return Err(Error::invalid("approvals need callers with an identity: run `trivet auth approvals off` first"));
     }
 
+    write_policy(directory, &directory.policy().changed(change, now_ms)?)
+}
+
+/// Gives a token a new secret. Returns `None` for a repeat.
+///
+/// Errors: those of [`Policy::renewed`]; `INVALID_REQUEST` at a feature level whose builds know no old secrets.
+pub fn renew_token(directory: &Directory, renewal: &Renewal, now_ms: u64) -> Result<Option<Write>> {
+    directory.level().level.require(Level::OWNERS, "renewals of tokens")?;
+    write_policy(directory, &directory.policy().renewed(renewal, now_ms)?)
+}
+
+fn write_policy(directory: &Directory, new: &Policy) -> Result<Option<Write>> {
     let old = directory.policy();
-    let new = old.changed(change, now_ms)?;
-    if new == *old {
+    if new == old {
         return Ok(None);
     }
 

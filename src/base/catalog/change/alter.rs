@@ -39,6 +39,7 @@ pub struct Renaming {
     /// Must be unique among the tables that are renamed together. If it equals `name`, the renaming is skipped.
     pub new_name: String,
     /// Whether reads as of earlier moments are refused from now on, because the table did not have its new name then.
+    /// They are refused in any case if another table had that name.
     pub restart_history: bool,
 }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::names::record_names;
 use super::{Draft, REMOVALS_MAX, Write};
 use crate::catalog::{Directory, RowKey, SeenRequests};
 use crate::runtime::planted::{self, Bug};
@@ -29,6 +30,8 @@ pub struct Fenced {
     pub fence: Timestamp,
     /// The request ids that each table has seen.
     pub requests: BTreeMap<TableId, SeenRequests>,
+    /// A version that all shards of each table have passed at the fence. Zero if a shard has reported none.
+    pub passed: BTreeMap<TableId, Timestamp>,
 }
 
 impl Fenced {
@@ -37,7 +40,7 @@ impl Fenced {
     /// Errors: `CONFLICT` if another leader has lifted it.
     pub fn begun(directory: &Directory, names: Vec<ReleasedName>) -> Result<Fenced> {
         let fence = names.first().and_then(|first| directory.version(&RowKey::Fence(first.table)));
-        Ok(Fenced { fence: fence.ok_or_else(interrupted)?, names, requests: BTreeMap::new() })
+        Ok(Fenced { fence: fence.ok_or_else(interrupted)?, names, requests: BTreeMap::new(), passed: BTreeMap::new() })
     }
 }
 
@@ -90,6 +93,7 @@ pub fn finish_fence(directory: &Directory, mut write: Write, fenced: &Fenced) ->
         }
         draft.put(&RowKey::FormerRequests(name.clone()), &seen);
     }
+    record_names(&mut draft, &write, fenced)?;
 
     // These rows do not count against `CHANGE_MAX`: a change that is allowed without a fence is allowed with one.
     write.conditions.extend(draft.conditions);
@@ -109,7 +113,7 @@ pub fn forget_requests(directory: &Directory, time_ms: u64) -> Result<Option<Wri
     delete_rows(directory, names.map(|name| RowKey::FormerRequests(name.to_owned())))
 }
 
-fn delete_rows(directory: &Directory, rows: impl Iterator<Item = RowKey>) -> Result<Option<Write>> {
+pub(super) fn delete_rows(directory: &Directory, rows: impl Iterator<Item = RowKey>) -> Result<Option<Write>> {
     let mut draft = Draft::new(directory);
     rows.take(REMOVALS_MAX).for_each(|row| draft.delete(&row));
     draft.finish_if_changed()

@@ -5,6 +5,13 @@ use crate::catalog::directory::Directory;
 use crate::catalog::rows::{HoldRow, RowKey};
 use crate::types::{Error, Level, Result};
 
+impl HoldRow {
+    /// The name of the hold whose `from` is the version of the last complete backup. It has no tables, so it keeps no
+    /// history, and nodes of every release store it.
+    #[doc(hidden)]
+    pub const LAST_BACKUP: &str = "trivet.last-backup";
+}
+
 /// Maximum number of places for which history is kept.
 const HOLDS_MAX: usize = 32;
 /// How long the status of the cluster mentions an overdue backup, in milliseconds: a week.
@@ -47,7 +54,8 @@ pub fn hold_history(directory: &Directory, place: &str, hold: Option<&HoldRow>, 
     if place.is_empty() || place.len() > PLACE_BYTES_MAX {
         return Err(Error::invalid(format!("the name of a place has 1 to {PLACE_BYTES_MAX} bytes")));
     }
-    if others.len() >= HOLDS_MAX {
+    let places = others.iter().filter(|(name, _)| *name != HoldRow::LAST_BACKUP).count();
+    if places >= HOLDS_MAX && place != HoldRow::LAST_BACKUP {
         return Err(Error::invalid(format!(
             "history is kept for {HOLDS_MAX} places already: take a backup without --hold in one that is not used any more"
         )));

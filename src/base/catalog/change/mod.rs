@@ -24,6 +24,7 @@ mod links;
 mod locality;
 mod merges;
 mod mirror;
+mod names;
 mod nodes;
 mod plans;
 mod recovery;
@@ -41,7 +42,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 
-pub use access::{change_access, enforce_from_the_start};
+pub use access::{change_access, enforce_from_the_start, renew_token};
 pub use alter::{Alteration, Renaming, alter_table, alter_table_with_locality, rename_tables};
 pub use carriers::{JOINING_MAX, begin_joining, begin_leaving, create_carrier, finish_exchange, remove_carrier};
 pub use copies::{REPLICATION_DEFAULT, add_replica, note_desired, remove_replica};
@@ -56,6 +57,7 @@ pub use links::{
 pub use locality::{FAMILY_TABLES_MAX, LocalityChange};
 pub use merges::{abandon_merge, begin_merge, finish_merge};
 pub use mirror::{advance_mirror, change_mirror};
+pub use names::forget_names;
 pub use nodes::{
     SYSTEM_HISTORY_MS, SYSTEM_TABLE, admit_node, bootstrap_cluster, join_node, remove_node, replace_incarnation,
     set_balancing, set_node_state, system_shard,

@@ -6,6 +6,7 @@
 mod afterwards;
 mod auto_off;
 mod check;
+mod growth;
 mod limit;
 mod matches;
 mod plan;
@@ -21,6 +22,7 @@ use serde::{Deserialize, Serialize};
 pub use afterwards::Afterwards;
 pub use auto_off::{AutoOff, Tripped};
 pub use check::{Allowance, Check};
+pub use growth::Growth;
 pub use limit::{Period, QUOTAS_TABLE, RateLimit, Sharing};
 pub use matches::{Facts, Matches, Source, Verb};
 pub use plan::{Plan, Planned, check_plan_members, settle_plans};
@@ -57,7 +59,8 @@ pub struct Rule {
     /// Refuses the calls beyond this rate with `RATE_LIMITED`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub limit: Option<RateLimit>,
-    /// Refuses writes while the rows of the tables in `matches` take more bytes than this.
+    /// Refuses new data while the rows of the tables in `matches` take more bytes than this. With the verb
+    /// [`Verb::History`] in `matches`, it counts their old versions instead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub quota_bytes: Option<u64>,
     /// The bytes of these rows, as the cluster has last stored them.
@@ -222,7 +225,7 @@ impl Rule {
     /// The feature level from which all nodes understand the rule.
     pub fn level(&self) -> Level {
         if self.quota_bytes.is_some() {
-            return Level::QUOTAS;
+            return if self.limits_history() { Level::HISTORY_QUOTAS } else { Level::QUOTAS };
         }
 
         let has_ranges = !self.matches.network.is_empty() || !self.except.network.is_empty();
@@ -234,6 +237,7 @@ impl Rule {
     /// Checks that a cluster at this level can store the rule.
     pub fn require_level(&self, name: &str, level: Level) -> Result<()> {
         let features = match self.quota_bytes {
+            Some(_) if self.limits_history() => "quotas of history",
             Some(_) => "quotas",
             None => "address ranges, actions, limits per key or day, plans and `auto_off`",
         };

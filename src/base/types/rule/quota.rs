@@ -1,7 +1,11 @@
-//! Quotas: limits on the bytes that the rows of some tables take together.
+//! Quotas: limits on the bytes that the rows of some tables, or their histories, take together.
+//!
+//! A quota of history is stored as a quota with the verb `history`.
 
-use super::{Matches, Rule};
-use crate::types::{Action, Condition, Error, FieldEdit, Operation, QUEUE_TABLE_PREFIX, Reason, Request, Test};
+use std::time::Duration;
+
+use super::{Growth, Matches, Rule, RuleSet, Verb};
+use crate::types::{Error, Problem, ProblemCode, Reason, Request};
 
 /// The units of sizes, from the largest binary one on.
 const BINARY_UNITS: [(&str, u64); 4] = [("TiB", 1 << 40), ("GiB", 1 << 30), ("MiB", 1 << 20), ("KiB", 1 << 10)];
@@ -9,6 +13,19 @@ const DECIMAL_UNITS: [(&str, u64); 5] =
     [("TB", 1_000_000_000_000), ("GB", 1_000_000_000), ("MB", 1_000_000), ("kB", 1_000), ("B", 1)];
 /// The catalog stores a new size when it differs by this part of the quota. Each change reaches all clients.
 const STEPS_PER_QUOTA: u64 = 50;
+/// The cluster warns when less than one part in this many of a quota is left.
+const WARNING_PART: u64 = 5;
+/// The cluster compares the use with the quota at this interval, so no earlier retry can succeed.
+const RETRY_AFTER: Duration = Duration::from_secs(1);
+
+impl RuleSet {
+    /// The error with which a full quota refuses new data in a table at this wall time. The table need not exist.
+    #[doc(hidden)]
+    pub fn quota_refusal(&self, table: &str, now_ms: u64) -> Option<Error> {
+        let mut quotas = self.rules.iter().filter(|(_, rule)| rule.counts_bytes_of(table) && rule.is_on(now_ms));
+        quotas.find_map(|(name, rule)| rule.refusal_of_growth(name))
+    }
+}
 
 impl Rule {
     /// Whether the rule has a quota that counts a table. No quota counts the cluster's own tables.
@@ -16,6 +33,11 @@ impl Rule {
         let is_excepted = !self.except.table.is_empty() && self.except.covers_table(table);
         let is_own = table == "system" || table.starts_with("trivet.");
         self.quota_bytes.is_some() && self.matches.covers_table(table) && !is_excepted && !is_own
+    }
+
+    /// Whether the rule has a quota that counts old versions instead of current rows.
+    pub fn limits_history(&self) -> bool {
+        self.quota_bytes.is_some() && self.matches.verb == [Verb::History]
     }
 
     /// Whether the tables exceeded the quota when they were last measured.
@@ -39,26 +61,44 @@ impl Rule {
         Some(self.used_bytes.map(|used| format!("{} of {quota}", show_size(used))).unwrap_or(quota))
     }
 
-    /// The refusal of a request to `table` that may add bytes to the tables of an exceeded quota.
+    /// The refusal of a request to `table` that may add new data to the tables of an exceeded quota.
     pub fn quota_refusal(&self, name: &str, table: &str, request: &Request) -> Option<Error> {
-        let adds_bytes = match request {
-            Request::Write(write) => {
-                self.counts_bytes_of(table) && adds_bytes(table, write.conditions.iter(), write.operations.iter())
-            }
-            Request::Transact(transaction) => transaction.tables().into_iter().any(|(table, _)| {
-                let conditions = of_table(&transaction.conditions, table);
-                self.counts_bytes_of(table) && adds_bytes(table, conditions, of_table(&transaction.operations, table))
-            }),
-            Request::Feed(feed) => self.counts_bytes_of(table) && feed.rows.iter().any(|(_, value)| value.is_some()),
-            _ => false,
-        };
-        if !adds_bytes || !self.exceeds_quota() {
+        self.over_quota(name).filter(|_| self.growth_by(table, request) == Growth::NewData)
+    }
+
+    /// The error for anything that would grow the tables, if the quota is exceeded and not only observed.
+    #[doc(hidden)]
+    pub fn refusal_of_growth(&self, name: &str) -> Option<Error> {
+        self.over_quota(name).filter(|_| !self.observe)
+    }
+
+    fn over_quota(&self, name: &str) -> Option<Error> {
+        let text = self.use_and_next_step(name).filter(|_| self.exceeds_quota())?;
+        Some(Error::new(Reason::RefusedByRule, text).with_retry_after(RETRY_AFTER))
+    }
+
+    /// The problem of a quota that refuses writes, or soon will.
+    #[doc(hidden)]
+    pub fn quota_problem(&self, name: &str) -> Option<Problem> {
+        let quota = self.quota_bytes.filter(|_| !self.observe)?;
+        if self.used_bytes? <= quota - quota / WARNING_PART {
             return None;
         }
 
+        let code = if self.exceeds_quota() { ProblemCode::QuotaFull } else { ProblemCode::QuotaFills };
+        Some(Problem::new(code, self.use_and_next_step(name)?))
+    }
+
+    fn use_and_next_step(&self, name: &str) -> Option<String> {
         let used = self.quota_in_words()?;
-        let text = format!("the tables of the rule '{name}' store {used}: delete rows, or raise its `quota`");
-        Some(Error::new(Reason::RefusedByRule, text))
+        Some(if self.limits_history() {
+            format!(
+                "the tables of the rule '{name}' keep old versions of {used}: shorten their history with `trivet table \
+                 alter --history`, or raise its `history_quota`"
+            )
+        } else {
+            format!("the tables of the rule '{name}' store {used}: delete rows, or raise its `quota`")
+        })
     }
 
     pub(super) fn check_quota(&self) -> Result<(), String> {
@@ -69,9 +109,12 @@ impl Rule {
             return Err("a quota needs tables: write for example match = { table = \"staging_*\" }".to_owned());
         }
 
-        let only_tables = |lists: &Matches| *lists == Matches { table: lists.table.clone(), ..Matches::default() };
+        let tables_of = |lists: &Matches| Matches { table: lists.table.clone(), ..Matches::default() };
+        let verb = Vec::from_iter(self.limits_history().then_some(Verb::History));
+        let has_other_lists =
+            self.matches != Matches { verb, ..tables_of(&self.matches) } || self.except != tables_of(&self.except);
         let has_other_effect = Rule { quota_bytes: None, ..self.clone() }.has_effect();
-        if has_other_effect || !only_tables(&self.matches) || !only_tables(&self.except) {
+        if has_other_effect || has_other_lists {
             return Err("a quota concerns only tables: move other effects and lists into another rule".to_owned());
         }
         if self.share_per_mille != super::all_users() {
@@ -79,33 +122,6 @@ impl Rule {
         }
         Ok(())
     }
-}
-
-fn of_table<'a, T>(parts: &'a [(String, T)], table: &'a str) -> impl Iterator<Item = &'a T> {
-    parts.iter().filter(move |(name, _)| name == table).map(|(_, part)| part)
-}
-
-/// Whether a write to one table can make it larger.
-fn adds_bytes<'a>(
-    table: &str,
-    mut conditions: impl Iterator<Item = &'a Condition>,
-    mut operations: impl Iterator<Item = &'a Operation>,
-) -> bool {
-    // Workers empty a queue by rewriting its existing jobs, and the positions of its lanes.
-    let is_queue = table.starts_with(QUEUE_TABLE_PREFIX);
-    if is_queue && conditions.any(|condition| matches!(condition.test, Test::Version(_))) {
-        return false;
-    }
-
-    operations.any(|operation| match &operation.action {
-        Action::Delete | Action::Expire { .. } => false,
-        Action::Patch { changes } => changes.iter().any(|change| change.edit != FieldEdit::Remove),
-        _ => !(is_queue && is_position_of_lane(&operation.key)),
-    })
-}
-
-fn is_position_of_lane(key: &[u8]) -> bool {
-    matches!(key.strip_prefix(b"head/").or(key.strip_prefix(b"floor/")), Some([b'{', _, b'}']))
 }
 
 /// Reads a size such as `10GiB` or `1.5 GB`.
@@ -144,9 +160,30 @@ mod tests {
             json!({"quota": "1MB", "match": {"table": "a", "user": "u"}}),
             json!({"quota": "1MB", "match": {"table": "a"}, "limit": "5/s"}),
             json!({"quota": "1MB", "match": {"table": "a"}, "share": "5%"}),
+            json!({"quota": "1MB", "match": {"table": "a", "verb": "write"}}),
+            json!({"quota": "1MB", "history_quota": "1MB", "match": {"table": "a"}}),
+            json!({"history_quota": "1MB", "match": {"table": "a", "verb": "write"}}),
+            json!({"history_quota": "1MB"}),
         ] {
             assert!(written(wrong.clone()).is_err(), "{wrong}");
         }
+    }
+
+    #[test]
+    fn a_quota_of_history_survives_its_stored_form_and_needs_a_newer_level() {
+        let rule = written(json!({"match": {"table": "a*"}, "history_quota": "1kB"})).unwrap();
+        assert!(rule.limits_history() && rule.quota_bytes == Some(1_000));
+        assert!(rule.require_level("q", crate::types::Level::QUOTAS).is_err());
+        assert_eq!(Rule::from_written("q", json!(rule), true, &|_| Ok(0)), Ok(rule));
+    }
+
+    #[test]
+    fn a_quota_warns_above_four_fifths_unless_it_only_measures() {
+        let rule = |used| Rule { quota_bytes: Some(1_000), used_bytes: Some(used), ..Rule::default() };
+        let code = |rule: Rule| rule.quota_problem("q").and_then(|problem| ProblemCode::named(&problem.code));
+        let fills = Some(ProblemCode::QuotaFills);
+        assert_eq!([800, 801, 1_000, 1_001].map(rule).map(code), [None, fills, fills, Some(ProblemCode::QuotaFull)]);
+        assert_eq!(code(Rule { observe: true, ..rule(2_000) }), None);
     }
 
     #[test]

@@ -58,6 +58,7 @@ fn rule(value: Value, is_json: bool, until: &dyn Fn(&str) -> Result<u64, String>
 
     convert(&mut fields, "share", "share_per_mille", per_mille)?;
     convert(&mut fields, "quota", "quota_bytes", parse_size)?;
+    read_history_quota(&mut fields)?;
     convert(&mut fields, "wait", "wait_ms", millis)?;
     convert(&mut fields, "until", "until_ms", until)?;
 
@@ -80,6 +81,22 @@ fn rule(value: Value, is_json: bool, until: &dyn Fn(&str) -> Result<u64, String>
 
     let rule: Rule = serde_json::from_value(Value::Object(fields)).map_err(|error| error.to_string())?;
     Ok(if excepts_nothing { Rule { except: Matches::default(), ..rule } } else { rule })
+}
+
+/// Replaces `history_quota` by its stored form.
+fn read_history_quota(fields: &mut Map<String, Value>) -> Result<(), String> {
+    if !fields.contains_key("history_quota") {
+        return Ok(());
+    }
+
+    let has_verb = match fields.get_mut("match") {
+        Some(Value::Object(lists)) => lists.insert("verb".to_owned(), "history".into()).is_some(),
+        _ => false,
+    };
+    if has_verb || fields.contains_key("quota_bytes") {
+        return Err("`history_quota` concerns only tables: move `quota` and verbs into another rule".to_owned());
+    }
+    convert(fields, "history_quota", "quota_bytes", parse_size)
 }
 
 /// Checks the fields of a plan. A definition never turns a plan on, unless it is the stored form of one that is on.

@@ -8,6 +8,7 @@ mod convert;
 mod mapping;
 mod numbers;
 mod record;
+mod replay;
 mod report;
 mod source;
 #[cfg(test)]
@@ -50,19 +51,28 @@ const SAMPLE_ORDERS: u64 = 3;
 /// price or items.total. In JSON, items is the list of an order's items. All other columns become own fields.
 ///
 /// Orders that exist stay unchanged, so you can run the command again. An order that is invalid, or whose id or business
-/// key belongs to another order, is rejected whole: the command imports the others and exits with 1.
+/// key belongs to another order, is rejected whole: the command imports the others and exits with 1. An import takes
+/// no stock.
+///
+/// With --replay, the file is that of `trivet mirror rejoin --save`. The command then creates the lost orders with their
+/// stock, debit and jobs, and adds lost payments and other steps to existing orders, each once. It lists what it cannot
+/// replay, and then exits with 6.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
   trivet order import orders.jsonl.gz
   trivet order import sales.csv --map order_id=Invoice,user_id=Customer,created_ms=Date \\
     --map product_id=Article,quantity=Pieces,price=Price \\
-    --default status=completed --time-zone Europe/London --dry-run")]
+    --default status=completed --time-zone Europe/London --dry-run
+  trivet order import lost.jsonl --replay --dry-run")]
 pub struct Import {
     /// File with the orders; '-' reads the standard input
     file: PathBuf,
     #[command(flatten)]
     mapping: MappingOptions,
+    /// Bring back the orders and steps that a promotion has lost
+    #[arg(long, conflicts_with_all = ["map", "default", "status", "omit", "round", "TimeOptions", "FileOptions"])]
+    replay: bool,
     /// Check the whole file and show the first orders; write nothing
     #[arg(long)]
     dry_run: bool,
@@ -164,6 +174,9 @@ impl GroupReader {
 
 /// Runs `order import`.
 pub async fn run(args: Import, global: &Global) -> Ended {
+    if args.replay {
+        return replay::run(&args.file, args.dry_run, global).await;
+    }
     if args.dry_run {
         return dry_run(&args, global).await;
     }

@@ -94,7 +94,8 @@ impl ImportReport {
         if self.different > 0 {
             let orders = text::count(self.different, "existing order");
             eprintln!(
-                "warning: the file has other content for {orders}, and an import changes none: compare with `trivet order get`"
+                "warning: the file has other content for {orders}, and an import changes none: compare with `trivet order get`, \
+                 or use --replay after a promotion"
             );
         }
     }

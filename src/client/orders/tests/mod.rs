@@ -9,6 +9,7 @@ mod importing;
 mod model;
 mod moving;
 mod reading;
+mod replaying;
 mod store;
 mod updating;
 

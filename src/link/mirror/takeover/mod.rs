@@ -9,6 +9,7 @@
 
 mod fence;
 mod file;
+mod file_reader;
 mod handover;
 mod losses;
 mod promote;
@@ -17,9 +18,11 @@ mod request;
 mod rollback;
 mod standby;
 mod steps;
+mod timeouts;
 
 pub use fence::fence;
 pub use file::Saved;
+pub use file_reader::read_losses;
 pub(super) use handover::{Rounds, advance_switch};
 pub use promote::{Promoted, promote};
 pub use rejoin::{Rejoined, rejoin};

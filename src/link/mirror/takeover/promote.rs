@@ -2,7 +2,8 @@
 //!
 //! 1. Take the role `Promoting`. From now on, the runner cannot change tables and views.
 //! 2. Freeze the cut, and only then read it. So no reader has seen a later cut, and no switch can complete with one.
-//! 3. Claim all shards, which voids the feeds that are under way, and roll back to the cut.
+//! 3. Claim all shards, which voids the feeds that are under way, and roll back to the cut. Hold the timeouts of
+//!    checkouts.
 //! 4. Wait until the clock has passed the primary's version of the cut and the dates of its requests.
 //! 5. Take the role `Primary`.
 
@@ -16,6 +17,7 @@ use trivet_client::{Client, queue};
 
 use super::rollback::{Rollback, Undone, to_row};
 use super::steps::{as_conflict, claim_all, read_report, read_row, refused, repeat_on_conflict, role_changed};
+use super::timeouts;
 use crate::mirror::store::freeze;
 
 /// How long a promotion waits for a clock that is behind that of the old primary, or of one of its clients.
@@ -72,7 +74,7 @@ async fn attempt(local: &Client, clock: &Clock, row: &MirrorRow) -> Result<Promo
     let behind = Duration::from_millis(cut.source.millis().saturating_sub(report.now_ms));
 
     let mut claimed = claim_all(local, row).await?;
-    let mut rollback = Rollback { client: local, row, cut: &cut, undone: Undone::default() };
+    let mut rollback = Rollback { client: local, row, cut: &cut, holds_timeouts: true, undone: Undone::default() };
     let mut warnings = Vec::new();
     if claimed.schema.recovered_ms > cut.local.millis() {
         let text = "this cluster was recovered from a lost quorum after the cut, and may lack rows of it: check its \
@@ -87,6 +89,9 @@ async fn attempt(local: &Client, clock: &Clock, row: &MirrorRow) -> Result<Promo
     for (table, writer) in &mut claimed.tables {
         if table.name.starts_with(QUEUE_TABLE_PREFIX) {
             writer.write(queue::head_keys().into_iter().map(|key| to_row(key, None)).collect()).await?;
+        }
+        if timeouts::has_timeouts(&cut, table) {
+            timeouts::hold_all(local, table, writer).await.map_err(as_conflict)?;
         }
     }
 

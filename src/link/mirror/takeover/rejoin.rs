@@ -87,7 +87,7 @@ async fn attempt(local: &Client, peer: Option<&Client>, path: &Path) -> Result<R
     assert!(rejoined.saved.is_some() || newest.rejoining, "the lost changes are saved before their rollback");
     local.admin().change_mirror(&row, MirrorChange::BeginRejoin).await?;
 
-    let mut rollback = Rollback { client: local, row: &row, cut, undone: Undone::default() };
+    let mut rollback = Rollback { client: local, row: &row, cut, holds_timeouts: false, undone: Undone::default() };
     let mut restored = None;
     if has_all_rows(&claimed.schema, cut) && rollback.restore_rows(&mut claimed).await?.is_empty() {
         let refusal = rollback.restore_schema(&claimed.schema).await?;

@@ -20,6 +20,7 @@ use trivet_client::Client;
 use trivet_client::bulk::is_history_gone;
 
 use super::steps::{ClaimedCluster, as_conflict, claim_all, refused};
+use super::timeouts;
 use crate::mirror::rows::TableSnapshot;
 use crate::mirror::schema::ClusterSchema;
 use crate::mirror::tables;
@@ -56,6 +57,8 @@ pub struct Rollback<'a> {
     pub row: &'a MirrorRow,
     /// The state to which the cluster returns.
     pub cut: &'a MirrorCut,
+    /// Whether the timeouts of checkouts come back as held ones.
+    pub holds_timeouts: bool,
     /// The changes so far.
     pub undone: Undone,
 }
@@ -69,7 +72,8 @@ impl Rollback<'_> {
         for (table, writer) in &mut claimed.tables {
             if self.cut.tables.contains_key(&table.id) {
                 let side = TableSnapshot::new(self.client, table, now.max(then));
-                jobs.push(async move { (restore_table(&side, then, writer).await, side.table.name) });
+                let holds = self.holds_timeouts && timeouts::has_timeouts(self.cut, table);
+                jobs.push(async move { (restore_table(&side, then, holds, writer).await, side.table.name) });
             }
         }
 
@@ -147,7 +151,12 @@ impl Rollback<'_> {
 }
 
 /// Gives each key that has changed after `then` its value of that version. Returns the number of writes.
-async fn restore_table(side: &TableSnapshot, then: Timestamp, writer: &mut MirrorWriter) -> Result<u64> {
+async fn restore_table(
+    side: &TableSnapshot,
+    then: Timestamp,
+    holds_timeouts: bool,
+    writer: &mut MirrorWriter,
+) -> Result<u64> {
     let table = side.client.table_with_id(&side.table.name, side.table.id).await?;
     let past = table.at(ReadLevel::AsOf(then));
     let mut pages = side.changes(then);
@@ -170,7 +179,7 @@ async fn restore_table(side: &TableSnapshot, then: Timestamp, writer: &mut Mirro
             for ((key, wanted), found) in keys.iter().zip(wanted).zip(found) {
                 let row = to_row(key.clone(), wanted.body);
                 if row != to_row(key.clone(), found.body) {
-                    rows.push(row);
+                    rows.extend(if holds_timeouts { timeouts::keeping_held(row) } else { Some(row) });
                 }
             }
 

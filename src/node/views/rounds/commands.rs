@@ -29,7 +29,7 @@ pub async fn apply(member: &Member, fitness: &Fitness, mut body: Bytes, deadline
     let incomplete = || Error::invalid("a command of a view's round is incomplete");
     let shard = member.hosted(ShardId(body.try_get_u64().map_err(|_| incomplete())?))?;
     let command = Command::decode(body)?.round.ok_or_else(incomplete)?;
-    fitness.refuse_write(&shard)?;
+    fitness.refuse_view_update(&shard)?;
 
     let outcome = shard.apply_round(command, deadline).await?;
     if !outcome.applied {

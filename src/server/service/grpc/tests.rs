@@ -320,7 +320,7 @@ async fn a_scan_pauses_while_its_next_page_does_not_fit_into_the_budget_of_answe
     let edge = Edge::new(large_rows, Limits::default(), Clock::system());
     let use_budget = || edge.answers().count(vec![0; 128 << 20].into(), None);
     let scan = Request::new(v1::ScanRequest { table: "t".into(), ..Default::default() });
-    let mut pages = v1::kv_server::Kv::scan(&Kv::new(edge.clone()), scan).await.expect("it begins").into_inner();
+    let mut pages = Kv::new(edge.clone()).scan_pages(scan).await.expect("it begins");
     pages.next().await.expect("open").expect("the first page");
 
     let unread = use_budget();

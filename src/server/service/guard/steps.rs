@@ -219,6 +219,7 @@ pub(super) fn change_access(request: &mut v1::AccessChange) -> Option<StepSummar
         AccessChange::AlterUser(user) => of_access("alter", "user", &user.name),
         AccessChange::DropUser(name) => of_access("drop", "user", name),
         AccessChange::CreateToken(token) => of_access("create", "token", &token.name),
+        AccessChange::RenewToken(token) => of_access("renew", "token", &token.name),
         AccessChange::RevokeToken(name) => of_access("revoke", "token", name),
         AccessChange::Audit(_) => {
             StepSummary { objects: vec!["audit".into()], ..StepSummary::new("set the audited tables", []) }

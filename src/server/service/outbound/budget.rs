@@ -14,6 +14,7 @@ use trivet_base::types::{Error, Reason, Result};
 use trivet_storage::budget::calls_percent;
 
 use super::kinds::CallKind;
+use super::reads::ReadMemory;
 use super::recipient::Recipient;
 
 /// The budget is exhausted when this many bytes wait. Until then, an answer of any size passes.
@@ -49,11 +50,14 @@ struct BudgetState {
     waiting: AtomicUsize,
     /// The connections that have had a large answer.
     recipients: Mutex<Vec<Weak<Recipient>>>,
+    reads: ReadMemory,
 }
 
 impl Default for BudgetState {
     fn default() -> BudgetState {
-        BudgetState { percent: calls_percent(), waiting: AtomicUsize::new(0), recipients: Mutex::default() }
+        let percent = calls_percent();
+        let reads = ReadMemory::new(percent);
+        BudgetState { percent, waiting: AtomicUsize::new(0), recipients: Mutex::default(), reads }
     }
 }
 
@@ -68,6 +72,11 @@ impl AnswerBudget {
 
     fn waiting(&self) -> usize {
         self.shared.waiting.load(Ordering::Relaxed)
+    }
+
+    /// The memory of the reads in progress.
+    pub fn reads(&self) -> &ReadMemory {
+        &self.shared.reads
     }
 
     /// Whether the node refuses large reads.
@@ -87,6 +96,15 @@ impl AnswerBudget {
     /// Errors: `OVERLOADED`.
     pub fn admit(&self, bytes: impl FnOnce() -> usize) -> Result<()> {
         if self.is_exhausted() && bytes() > SMALL_BYTES_MAX { Err(overloaded()) } else { Ok(()) }
+    }
+
+    /// Checks that an admitted answer may wait as JSON of this size, which can be six times as long. Calls `kind` only
+    /// if memory is short.
+    ///
+    /// Errors: `OVERLOADED`.
+    pub fn admit_json(&self, bytes: usize, kind: impl FnOnce() -> CallKind) -> Result<()> {
+        let is_too_much = bytes > SMALL_BYTES_MAX && self.has_reached(CHANGES_BYTES_MAX);
+        if is_too_much && kind() == CallKind::Read { Err(overloaded()) } else { Ok(()) }
     }
 
     /// Checks that a call may begin that has an effect and can have a large answer.
@@ -146,7 +164,7 @@ impl AnswerBudget {
         Bytes::from_owner(WaitingFrame { bytes, budget: self.clone(), recipient: recipient.cloned() })
     }
 
-    /// Closes stalled connections whenever the budget is exhausted. Never returns.
+    /// Closes stalled connections whenever memory is short. Never returns.
     pub async fn watch(&self) {
         loop {
             sleep(CHECK_EVERY).await;
@@ -155,7 +173,7 @@ impl AnswerBudget {
     }
 
     /// Closes the stalled connections with the most bytes, until half of the budget is free. With less, the next few
-    /// answers would use it up again.
+    /// answers would use it up again. Closes all if a read has got no memory, because any of them may have reserved it.
     fn close_stalled(&self) {
         // Every check counts, even while memory is free. So the stalled connections are known when it runs out.
         let mut stalled = Vec::new();
@@ -166,7 +184,8 @@ impl AnswerBudget {
             }
             true
         });
-        if stalled.is_empty() || !self.is_exhausted() {
+        let reads_starve = self.shared.reads.take_refusal();
+        if stalled.is_empty() || !(reads_starve || self.is_exhausted()) {
             return;
         }
 
@@ -174,7 +193,7 @@ impl AnswerBudget {
         let mut left = self.waiting();
         let mut connections = 0;
         for (bytes, recipient) in stalled {
-            if left <= self.scaled(READS_BYTES_MAX) / 2 {
+            if !reads_starve && left <= self.scaled(READS_BYTES_MAX) / 2 {
                 break;
             }
             recipient.close();

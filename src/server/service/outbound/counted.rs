@@ -17,6 +17,7 @@ use tonic::server::NamedService;
 use trivet_wire::to_status;
 
 use super::kinds::CallKind;
+use super::messages::{EncodedBody, trailers};
 use super::recipient::Recipient;
 use crate::service::edge::Edge;
 use crate::service::guard::methods;
@@ -63,7 +64,10 @@ where
     }
 
     let count = move |frame| count_frame(&edge, kind, recipient.as_ref(), frame);
-    let counted = move |response: GrpcResponse| response.map(|body| Body::new(body.map_frame(count)));
+    let counted = move |mut response: GrpcResponse| match EncodedBody::take(response.extensions_mut()) {
+        Some(encoded) => response.map(|_| Body::new(encoded.map_frame(count))),
+        None => response.map(|body| Body::new(body.map_frame(count))),
+    };
     Either::Right(service.call(request).map_ok(counted))
 }
 
@@ -74,9 +78,7 @@ fn count_frame(edge: &Edge, kind: CallKind, recipient: Option<&Arc<Recipient>>, 
     };
 
     edge.meters().failed(&error);
-    let (mut head, ()) = to_status(&error).into_http::<()>().into_parts();
-    head.headers.remove(http::header::CONTENT_TYPE);
-    Frame::trailers(head.headers)
+    trailers(to_status(&error))
 }
 
 impl<S: Clone, F> Clone for CountedService<S, F> {

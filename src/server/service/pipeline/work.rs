@@ -1,10 +1,12 @@
 //! The entries that run on a stream: calls, batches of gets, the probe, and the wait for new rules.
 
 use std::net::{IpAddr, Ipv4Addr};
+use std::pin::pin;
 use std::sync::Arc;
 
 use prost::Message;
 use tokio::sync::watch;
+use trivet_base::read_allowance::{self, Shortage};
 use trivet_base::runtime::{self, Instant};
 use trivet_base::types::{Class, Error, Request, Response, Result, TraceParent};
 use trivet_node::router;
@@ -16,6 +18,7 @@ use super::gets::{BatchAnswers, GetBatch};
 use crate::service::deadline;
 use crate::service::edge::Edge;
 use crate::service::metrics::Method;
+use crate::service::outbound::{ReadAccount, ReadOrigin, StreamShare};
 use crate::service::parts::{Recheck, SizeLimit};
 use crate::service::row_call::{ReadOptions, RowCall};
 
@@ -30,8 +33,9 @@ pub(super) struct StartedEntry {
 
 /// What an entry does.
 pub(super) enum EntryWork {
-    /// Executes a call from this address. It is boxed, because its future keeps this value until the end.
-    Call(Box<Call>, Option<IpAddr>, Option<Arc<Permit>>),
+    /// Executes a call from this address. It is boxed, because its future keeps this value until the end. A call of
+    /// this node's own client has no stream.
+    Call(Box<Call>, Option<IpAddr>, Option<Arc<Permit>>, Option<StreamShare>),
     /// Executes a batch of gets.
     Gets(Box<GetBatch>, Option<IpAddr>, Option<Arc<Permit>>),
     /// Measures how long calls wait for their turn.
@@ -76,6 +80,8 @@ struct DecodedCall {
     /// `None` once the call executes. The future of a call would keep a copy of a request that it had moved.
     request: Option<Request>,
     trace: Option<TraceParent>,
+    /// The memory that the sending node has reserved for the answer of a read.
+    reserved_bytes: Option<usize>,
 }
 
 /// Runs an entry to its end. The future of an `async fn` would keep further copies of the entry.
@@ -83,17 +89,23 @@ pub(super) fn serve_entry(entry: StartedEntry) -> impl Future<Output = FinishedE
     let StartedEntry { edge, work, size, at } = entry;
     async move {
         let (done, method) = match work {
-            EntryWork::Call(call, address, permit) => {
-                let (form, mut decoded) = decode_call(&edge, *call, address, permit, at);
+            EntryWork::Call(call, address, permit, stream) => {
+                let (form, mut decoded) = decode_call(&edge, *call, address, permit, stream, at);
                 let method = decoded.as_ref().ok().map(|decoded| decoded.call.method);
                 let result = match decoded {
-                    Ok(ref mut decoded) => serve_call(&edge, decoded).await,
+                    Ok(ref mut decoded) => {
+                        read_allowance::within(decoded.reserved_bytes, pin!(serve_call(&edge, decoded))).await
+                    }
                     Err(error) => {
                         edge.meters().failed(&error);
-                        Err(error)
+                        Ok(Err(error))
                     }
                 };
-                (EntryResult::Answer(encode_answer(&edge, form, result)), method)
+                match result {
+                    Ok(result) => (EntryResult::Answer(encode_answer(&edge, form, result)), method),
+                    // The sender repeats the call, which counts then.
+                    Err(shortage) => (EntryResult::Answer(ask_for_memory(form.id, shortage)), None),
+                }
             }
             // The other futures are boxed, because every call's future has space for them.
             EntryWork::Gets(gets, address, permit) => {
@@ -125,10 +137,17 @@ fn decode_call(
     call: Call,
     address: Option<IpAddr>,
     permit: Option<Arc<Permit>>,
+    stream: Option<StreamShare>,
     arrived: Instant,
 ) -> (AnswerForm, Result<DecodedCall>) {
     let named_address = caller_address(&call, permit.as_deref());
     let is_from_node = call.forwarded || !call.caller_address.is_empty();
+    let origin = match (call.forwarded, is_from_node) {
+        (true, _) => ReadOrigin::Router,
+        (false, true) => ReadOrigin::Library,
+        (false, false) => ReadOrigin::Client,
+    };
+    let reserved_bytes = usize::try_from(call.reserved_bytes).ok().filter(|&bytes| bytes > 0);
     let conditions = match &call.call {
         Some(v1::call::Call::Write(write)) => write.conditions.len() as u32,
         Some(v1::call::Call::Transact(transaction)) => transaction.conditions.len() as u32,
@@ -154,9 +173,12 @@ fn decode_call(
         permit,
         context: router::Context { deadline, forwarded, table: incoming.table, rank, beyond_cut },
         options: ReadOptions { size_limit: SizeLimit::on_stream(incoming.partial), older, max_source_age },
+        account: stream.map(|stream| ReadAccount { origin, stream: Some(stream) }),
         is_pipelined: true,
     };
-    (form, Ok(DecodedCall { call, request: Some(request), trace: incoming.trace }))
+    // A write must not be abandoned.
+    let reserved_bytes = reserved_bytes.filter(|_| !request.is_write());
+    (form, Ok(DecodedCall { call, request: Some(request), trace: incoming.trace, reserved_bytes }))
 }
 
 /// Clears and executes a call.
@@ -205,10 +227,16 @@ fn encode_answer(edge: &Edge, form: AnswerForm, result: Result<Response>) -> Ans
     answer
 }
 
-/// Executes a call of this node's own client, which has all rights. Limits, rules and metrics apply as on a stream.
+/// The answer to a read that exceeds the memory which its sender has reserved.
+fn ask_for_memory(id: u64, shortage: Shortage) -> Answer {
+    Answer { id, answer: Some(v1::answer::Answer::NeededBytes(shortage.bytes as u64)) }
+}
+
+/// Executes a call of this node's own client, which has all rights. Limits, rules and metrics apply as on a stream. A
+/// read uses the allowance of the call that it serves.
 pub(in crate::service) async fn serve_own_call(edge: Edge, call: Box<Call>) -> Answer {
     let at = edge.clock().now();
-    let work = EntryWork::Call(call, Some(Ipv4Addr::LOCALHOST.into()), None);
+    let work = EntryWork::Call(call, Some(Ipv4Addr::LOCALHOST.into()), None, None);
     let finished = serve_entry(StartedEntry { edge: edge.clone(), work, size: 0, at }).await;
 
     if let Some(method) = finished.method {

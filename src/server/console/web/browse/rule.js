@@ -55,7 +55,7 @@ export function effectOf(rule) {
   const effects = [
     rule.refuse && 'refuse',
     rule.limit && `limit to ${rule.limit}`,
-    rule.quota_bytes && `store up to ${bytes(rule.quota_bytes)} (${bytes(rule.used_bytes ?? 0)} used)`,
+    rule.quota_bytes && `${rule.match?.verb ? 'keep a history of' : 'store'} up to ${bytes(rule.quota_bytes)} (${bytes(rule.used_bytes ?? 0)} used)`,
     rule.wait_ms && `delay by up to ${duration(rule.wait_ms)}`,
     rule.class && `give the class ${rule.class}`,
     rule.fallback && 'serve older answers',

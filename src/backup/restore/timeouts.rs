@@ -1,0 +1,85 @@
+//! Keeps the timeouts of checkouts from cancelling restored orders, whose payments may be newer than the backup.
+
+use bytes::Bytes;
+use trivet_base::access::{Keys, Need, Right};
+use trivet_base::types::{Reason, Row};
+use trivet_client::orders::schema::{ORDERS, TIMEOUTS_TABLE};
+use trivet_client::orders::{Orders, TimeoutHold};
+use trivet_client::queue;
+
+use super::Restore;
+use super::plan::{PlannedTable, RestorePlan};
+use super::state::StateAtMoment;
+use crate::error::Result;
+
+const HELD: &str = "the timeouts of the present and the restored checkouts will wait: enter the payments that the backup \
+                    lacks, then run `trivet order expire --release`";
+
+/// Whether a table is the queue of the timeouts. Under another name, it may get its own one later.
+pub fn has_timeouts(table: &PlannedTable<'_>) -> bool {
+    table.names.name == TIMEOUTS_TABLE || table.names.original == TIMEOUTS_TABLE
+}
+
+/// Replaces a row that schedules a timeout by the row that holds it.
+pub fn hold(row: &mut Row) {
+    if let Some(key) = queue::held_key(&row.key) {
+        row.key = key;
+        row.value = Some(Bytes::new());
+    }
+}
+
+/// Whether the restored orders will meet the timeouts that the cluster has now.
+fn keeps_timeouts(plan: &RestorePlan<'_>) -> bool {
+    let restores = |name: &str| plan.tables.iter().any(|table| table.names.name == name);
+    restores(ORDERS) && !restores(TIMEOUTS_TABLE)
+}
+
+impl Restore<'_> {
+    /// Says which timeouts will wait, or that the caller may not hold them.
+    pub(super) async fn timeouts_note(
+        &self,
+        plan: &RestorePlan<'_>,
+        state: &StateAtMoment<'_>,
+    ) -> Result<Option<String>> {
+        if !keeps_timeouts(plan) {
+            let restores_some = plan.tables.iter().any(|table| table.names.name == TIMEOUTS_TABLE && table.rows > 0);
+            return Ok(restores_some.then(|| HELD.to_owned()));
+        }
+
+        let admin = self.client.admin();
+        let exists = match admin.table(TIMEOUTS_TABLE).await {
+            Ok(_) => true,
+            Err(error) if error.reason == Reason::UnknownTable => false,
+            Err(error) if error.reason == Reason::PermissionDenied => state.table(TIMEOUTS_TABLE).is_some(),
+            Err(error) => return Err(error.into()),
+        };
+        if !exists {
+            return Ok(None);
+        }
+
+        let rights = admin.rights().await?;
+        let has = |right| rights.require(Need::Table(right, TIMEOUTS_TABLE, Keys::ALL)).is_ok();
+        if has(Right::Read) && has(Right::Write) {
+            return Ok(Some(HELD.to_owned()));
+        }
+        Ok(Some(format!(
+            "timeouts can cancel restored orders that were paid since the backup: to hold them, the restore needs the \
+             rights read and write on {TIMEOUTS_TABLE}"
+        )))
+    }
+
+    /// Holds the timeouts of the cluster's own queue, if the restore brings older orders and leaves that queue.
+    pub(super) async fn hold_present_timeouts(&self, plan: &RestorePlan<'_>) -> Result<()> {
+        if !keeps_timeouts(plan) {
+            return Ok(());
+        }
+
+        self.meter.set("holding the timeouts of checkouts".to_owned());
+        let orders = Orders::new(self.client.clone());
+        match Box::pin(TimeoutHold::new(&orders)?.hold_all()).await {
+            // The plan has a note about this.
+            Err(error) if error.reason == Reason::PermissionDenied => Ok(()),
+            held => Ok(held?),
+        }
+    }
+}

@@ -1,0 +1,242 @@
+//! Sorts the writes that a promotion has lost by the orders that they belong to. `replay` brings these back.
+//!
+//! The last document of an order has its whole history. All rows of a transaction have one version. So a write of a
+//! stock, a balance or a job belongs to an order if it has the version of that order's checkout or cancellation.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use bytes::Bytes;
+use serde::Deserialize;
+use serde_json::value::RawValue;
+use trivet_base::text;
+use trivet_base::types::{Row, Timestamp, Versioned};
+
+use super::create::Reservation;
+use super::document::{self, Order};
+use super::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, PRODUCT_STOCK, TIMEOUTS, TIMEOUTS_TABLE, USER_BALANCES};
+use super::{Status, keys};
+use crate::queue::{self, Job, State, queue_of_table};
+
+/// The tables whose rows a replay writes.
+const REPLAYED_TABLES: [&str; 6] = [ORDERS, ORDER_KEYS, ORDERS_ARCHIVE, PRODUCT_STOCK, USER_BALANCES, TIMEOUTS_TABLE];
+/// The tables of counters.
+const COUNTER_TABLES: [&str; 2] = [PRODUCT_STOCK, USER_BALANCES];
+
+/// Collects lost writes. It keeps the last state of each order and job in memory, and every write of a counter.
+#[derive(Default)]
+pub struct LostWrites {
+    /// The last document of each order, by its id.
+    documents: BTreeMap<Bytes, Versioned>,
+    /// The documents of the orders that were archived.
+    archived: BTreeMap<Bytes, Versioned>,
+    /// The orders whose last write is a deletion.
+    deleted: BTreeSet<Bytes>,
+    /// The version at which each row `taken` was deleted.
+    settled: BTreeMap<Bytes, Timestamp>,
+    /// The rows that reserve business keys.
+    reservations: BTreeMap<Bytes, Versioned>,
+    /// The jobs by key and queue, each with the version of its first write.
+    jobs: BTreeMap<String, BTreeMap<String, (Timestamp, Job)>>,
+    counters: Vec<(&'static str, Row)>,
+    unreplayed: BTreeSet<String>,
+    other_tables: BTreeSet<String>,
+}
+
+/// The lost writes, sorted for a replay.
+pub struct SortedLosses {
+    /// The orders. Cancellations come first, because they return stock. Unpaid orders come last, because they have the
+    /// weakest claim to it.
+    pub orders: Vec<LostOrder>,
+    /// A sentence for each write to a table of orders that belongs to no order.
+    pub unreplayed: Vec<String>,
+    /// The other tables that have lost writes.
+    pub other_tables: BTreeSet<String>,
+}
+
+/// The last state of an order in the old primary.
+pub struct LostOrder {
+    /// The order in `document`.
+    pub order: Order,
+    pub(super) document: Versioned,
+    /// The row that reserves its business key, if that is lost too.
+    pub(super) reservation: Option<Bytes>,
+    /// When its timeout is due, in milliseconds since 1970.
+    pub(super) timeout_ms: Option<u64>,
+    /// The jobs of its checkout that have not ended, each with its queue.
+    pub(super) jobs: Vec<(String, Job)>,
+}
+
+/// The part of a row of the archive that a replay needs.
+#[derive(Deserialize)]
+struct ArchivedDocument {
+    order: Box<RawValue>,
+}
+
+impl LostWrites {
+    /// Adds a put or a deletion. Those of one key must come in order.
+    pub fn add(&mut self, table: &str, row: Row) {
+        if let Some(counters) = COUNTER_TABLES.into_iter().find(|known| *known == table) {
+            self.counters.push((counters, row));
+            return;
+        }
+
+        let Row { key, timestamp, value, expires_ms } = row;
+        let stored = value.map(|value| Versioned { timestamp, value, expires_ms });
+        match (table, stored) {
+            (ORDERS, stored) => self.add_to_orders(key, timestamp, stored),
+            (ORDER_KEYS, Some(stored)) if key.starts_with(b"key/") => drop(self.reservations.insert(key, stored)),
+            (ORDER_KEYS, _) => drop(self.reservations.remove(&key)),
+            (ORDERS_ARCHIVE, stored) => self.add_to_archive(key, stored),
+            (_, stored) => self.add_to_other(table, &key, stored),
+        }
+    }
+
+    /// Adds the loss of a change of a table or view itself, such as `truncated`.
+    pub fn add_table_change(&mut self, table: &str, change: &str) {
+        if REPLAYED_TABLES.contains(&table) {
+            self.unreplayed.insert(format!("the table {table} was {change}"));
+        } else {
+            self.other_tables.insert(table.to_owned());
+        }
+    }
+
+    /// Notes that only the last state of each key of a table is known. That is enough for all but counters.
+    pub fn add_lack_of_history(&mut self, table: &str) {
+        if COUNTER_TABLES.contains(&table) {
+            self.unreplayed.insert(format!("{table} lacks its history, so writes that belong to no order are unknown"));
+        }
+    }
+
+    fn add_to_orders(&mut self, key: Bytes, version: Timestamp, stored: Option<Versioned>) {
+        if keys::SETTING_KEYS.iter().any(|setting| key == *setting) {
+            self.unreplayed.insert(format!("the setting {} of {ORDERS} was changed", text::show(&key)));
+            return;
+        }
+
+        match (keys::is_fence(&key), stored) {
+            (true, Some(_)) => {}
+            (true, None) => drop(self.settled.insert(key, version)),
+            (false, None) => drop(self.deleted.insert(key)),
+            (false, Some(stored)) => {
+                self.deleted.remove(&key);
+                self.documents.insert(key, stored);
+            }
+        }
+    }
+
+    fn add_to_archive(&mut self, key: Bytes, stored: Option<Versioned>) {
+        let copy = stored.and_then(|stored| {
+            let ArchivedDocument { order } = serde_json::from_slice(&stored.value).ok()?;
+            Some(Versioned { value: order.get().to_owned().into(), ..stored })
+        });
+        match copy {
+            Some(copy) => drop(self.archived.insert(key, copy)),
+            None => {
+                self.unreplayed
+                    .insert(format!("the row {} of {ORDERS_ARCHIVE} was deleted or edited", text::show(&key)));
+            }
+        }
+    }
+
+    fn add_to_other(&mut self, table: &str, key: &[u8], stored: Option<Versioned>) {
+        let Some(name) = queue_of_table(table) else {
+            self.other_tables.insert(table.to_owned());
+            return;
+        };
+
+        // The other rows of a queue are indexes.
+        let Some(stored) = stored else { return };
+        let version = stored.timestamp;
+        let Some(job) = queue::job_in_row(key, stored) else { return };
+        let by_queue = self.jobs.entry(job.key.clone()).or_default();
+        let first = by_queue.get(name).map_or(version, |(first, _)| *first);
+        by_queue.insert(name.to_owned(), (first, job));
+    }
+
+    /// Assigns the writes to their orders.
+    pub fn sorted(mut self) -> SortedLosses {
+        for (id, copy) in std::mem::take(&mut self.archived) {
+            self.deleted.remove(&id);
+            self.documents.entry(id).or_insert(copy);
+        }
+        for id in &self.deleted {
+            self.documents.remove(id);
+            self.unreplayed.insert(format!("the order {} was deleted", text::show(id)));
+        }
+
+        let mut orders = Vec::new();
+        let mut explained = BTreeSet::new();
+        for (id, stored) in std::mem::take(&mut self.documents) {
+            match document::decode::<Order>(ORDERS, &stored.value) {
+                Ok(order) if id == order.order_id => orders.push(self.assemble(order, stored, &mut explained)),
+                _ => drop(self.unreplayed.insert(format!("the row {} of {ORDERS} is no order", text::show(&id)))),
+            }
+        }
+        orders.sort_by_key(|lost| {
+            let status = lost.order.status;
+            (status != Status::Cancelled, status == Status::AwaitingPayment, lost.document.timestamp)
+        });
+
+        let open_jobs = self.jobs.values().flatten().filter(|(name, (_, job))| *name != TIMEOUTS && is_open(job));
+        self.other_tables.extend(open_jobs.map(|(name, _)| queue::table_of_queue(name)));
+
+        let mut unreplayed = Vec::from_iter(self.unreplayed);
+        unreplayed.extend(foreign_counter_writes(&self.counters, &explained));
+        SortedLosses { orders, unreplayed, other_tables: self.other_tables }
+    }
+
+    /// Collects the rows of an order, and adds the writes of counters that it has caused to `explained`.
+    fn assemble(&mut self, order: Order, stored: Versioned, explained: &mut BTreeSet<CounterWrite>) -> LostOrder {
+        let is_own = |row: &Versioned| {
+            document::decode::<Reservation>(ORDER_KEYS, &row.value).is_ok_and(|it| it.order_id == order.order_id)
+        };
+        let reservation = self.reservations.remove(&keys::reservation(&order.business_key)).filter(is_own);
+        let created = reservation.as_ref().map(|row| row.timestamp);
+        let settled = self.settled.get(&keys::taken(&order.order_id)).copied();
+
+        for version in created.into_iter().chain(settled.filter(|_| order.status == Status::Cancelled)) {
+            let products = order.items.iter().map(|item| (PRODUCT_STOCK, &item.product_id));
+            for (table, key) in products.chain([(USER_BALANCES, &order.user_id)]) {
+                explained.insert((table, key.clone().into(), version));
+            }
+        }
+
+        let mut jobs = Vec::new();
+        let mut timeout_ms = None;
+        if let Some(by_queue) = self.jobs.get_mut(&order.order_id) {
+            timeout_ms = by_queue.remove(TIMEOUTS).map(|(_, job)| job.due_ms);
+            by_queue.retain(|name, (first, job)| {
+                let is_of_checkout = Some(*first) == created;
+                if is_of_checkout && is_open(job) {
+                    jobs.push((name.clone(), job.clone()));
+                }
+                !is_of_checkout
+            });
+        }
+        LostOrder { order, document: stored, reservation: reservation.map(|row| row.value), timeout_ms, jobs }
+    }
+}
+
+/// The table, the key and the version of a write.
+type CounterWrite = (&'static str, Bytes, Timestamp);
+
+fn is_open(job: &Job) -> bool {
+    !matches!(job.state, State::Done | State::Cancelled)
+}
+
+/// A sentence for each write of a counter that no order has caused, such as a delivery or a deposit.
+fn foreign_counter_writes(writes: &[(&'static str, Row)], explained: &BTreeSet<CounterWrite>) -> Vec<String> {
+    let mut last: BTreeMap<(&str, &Bytes), String> = BTreeMap::new();
+    let mut sentences = Vec::new();
+    for (table, row) in writes {
+        let value = row.value.as_ref().map_or("nothing".to_owned(), |value| text::show(value));
+        let before = last.insert((*table, &row.key), value.clone());
+        if explained.contains(&(*table, row.key.clone(), row.timestamp)) {
+            continue;
+        }
+
+        let before = before.unwrap_or_else(|| "its value at the cut".to_owned());
+        sentences.push(format!("{table} {} went from {before} to {value} without an order", text::show(&row.key)));
+    }
+    sentences
+}

@@ -1,0 +1,281 @@
+//! Brings the orders that a promotion has lost into the new primary, each with one transaction.
+//!
+//! A replay compares states, and repeats no calls. So it needs no record of its progress, and a second run changes nothing.
+//!
+//! - A missing order is written with its business key. Unless it was cancelled, a checkout takes its stock and its debit
+//!   again. An unpaid one gets a held timeout, because its payment may have found no order here.
+//! - An order that exists gets the steps and changes that it lacks. Steps are equal if they lead to the same status, so a
+//!   payment that the shop has entered again counts as the lost one. Changes are equal if they have the same request id.
+//! - If both clusters have taken an order in different directions, only a person can decide.
+
+use std::cmp::Ordering;
+use std::collections::HashMap;
+use std::time::Duration;
+
+use bytes::Bytes;
+use serde_json::value::RawValue;
+use trivet_base::text;
+use trivet_base::types::{Action, Error, Operation, ReadLevel, Reason, Result, Test, Transaction};
+
+use super::checkout::{PAY_WITHIN_DEFAULT, timeout_job};
+use super::create::Reservation;
+use super::document::{self, Order, Step};
+use super::lost_writes::LostOrder;
+use super::own_fields::SERVICE_FIELDS;
+use super::read::Found;
+use super::returns::{self, TakenStock};
+use super::schema::{ORDER_KEYS, ORDERS, TIMEOUTS_TABLE};
+use super::{Change, Orders, Status, checkout_hint, keys};
+use crate::queue::{self, DELAY_MAX, NewJob, Queue, State};
+
+/// Maximum number of transactions for one order, while other writes keep changing its rows.
+const ATTEMPTS_MAX: usize = 8;
+
+/// What a replay has done with one order, or would do.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Replayed {
+    /// The order was missing, and exists now.
+    Created,
+    /// The order has got the steps and changes that it lacked.
+    Updated,
+    /// The order lacks nothing.
+    Present,
+    /// The order stays as it is, for this reason.
+    Refused(String),
+}
+
+/// One run of a replay.
+pub struct Replay<'a> {
+    orders: &'a Orders,
+    dry_run: bool,
+    /// In a dry run: what the orders so far would have added to each stock and balance.
+    planned: HashMap<(String, Bytes), i64>,
+}
+
+/// The transaction that brings back one order.
+struct ReplayWrite {
+    transaction: Transaction,
+    jobs: Vec<(Queue, NewJob)>,
+    result: Replayed,
+}
+
+impl<'a> Replay<'a> {
+    /// A replay into the cluster of these orders. A dry run only reads.
+    pub fn new(orders: &'a Orders, dry_run: bool) -> Replay<'a> {
+        Replay { orders, dry_run, planned: HashMap::new() }
+    }
+
+    /// Brings back one order. After an error, repeat the call.
+    pub async fn order(&mut self, lost: &LostOrder) -> Result<Replayed> {
+        match self.write(lost).await {
+            // These errors concern only this order.
+            Err(error) if matches!(error.reason, Reason::PreconditionFailed | Reason::NotAnInteger) => {
+                Ok(Replayed::Refused(error.message))
+            }
+            replayed => replayed.map_err(checkout_hint),
+        }
+    }
+
+    async fn write(&mut self, lost: &LostOrder) -> Result<Replayed> {
+        for _ in 0..ATTEMPTS_MAX {
+            let planned = match self.orders.find_stored(&lost.order.order_id, ReadLevel::Linearizable).await? {
+                Some((found, stored)) => self.plan_update(lost, &found.body, stored).await?,
+                None => self.plan_creation(lost).await?,
+            };
+            let Some(ReplayWrite { transaction, jobs, result }) = planned else { return Ok(Replayed::Present) };
+
+            self.check_counters(&transaction).await?;
+            if self.dry_run || self.orders.commit(transaction, &jobs).await?.body.applied {
+                return Ok(result);
+            }
+        }
+        Err(refusal("other writes keep changing its rows, or a queue has one of its jobs already: try again"))
+    }
+
+    async fn plan_creation(&self, lost: &LostOrder) -> Result<Option<ReplayWrite>> {
+        let Order { order_id: id, business_key, status, .. } = &lost.order;
+        let key = keys::reservation(business_key);
+        let current = self.orders.table(ORDER_KEYS).get_with(key.clone(), ReadLevel::Linearizable).await?.body;
+        let test = current.as_ref().map_or(Test::Absent, |row| Test::Version(row.timestamp));
+        let Some(value) = current.map(|row| row.value).or_else(|| lost.reservation.clone()) else {
+            return Err(refusal("neither this cluster nor the file has its creation: use `trivet order import`"));
+        };
+
+        let reservation: Reservation = document::decode(ORDER_KEYS, &value)?;
+        if reservation.order_id != *id {
+            if *status == Status::Cancelled {
+                return Ok(None);
+            }
+            let other = &reservation.order_id;
+            return Err(refusal(format!("it is {status}, but its business key now belongs to order {other}")));
+        }
+
+        let mut transaction = Transaction::default()
+            .when(ORDER_KEYS, key.clone(), test)
+            .when(ORDERS, keys::order(id), Test::Absent)
+            .when(ORDERS, keys::fence(id), Test::Absent)
+            .then(ORDERS, keys::order(id), put(lost.document.value.clone()))
+            .then(ORDER_KEYS, key, put(value));
+
+        let now_ms = self.orders.clock.wall_ms();
+        let until = |due_ms: u64| Duration::from_millis(due_ms.saturating_sub(now_ms)).min(DELAY_MAX);
+        if let Some(terms) = reservation.checkout.as_ref().filter(|_| *status != Status::Cancelled) {
+            let taken = TakenStock::for_checkout(&reservation.submission, terms.debit);
+            transaction.operations.splice(..0, taken.taking());
+
+            if *status == Status::AwaitingPayment {
+                transaction = transaction.then(ORDERS, keys::taken(id), put(document::encode(&taken)?));
+                let timeout = timeout_job(id, lost.timeout_ms.map_or(PAY_WITHIN_DEFAULT, until));
+                let rows = queue::putting_held(timeout, now_ms)?;
+                transaction.operations.extend(rows.into_iter().map(|row| (TIMEOUTS_TABLE.to_owned(), row)));
+            }
+        }
+
+        let mut jobs = Vec::new();
+        for (name, job) in &lost.jobs {
+            let delay = if job.state == State::Waiting { until(job.due_ms) } else { Duration::ZERO };
+            jobs.push((self.orders.queue(name)?, NewJob::new(id.as_str(), job.body.clone()).after(delay)));
+        }
+        Ok(Some(ReplayWrite { transaction, jobs, result: Replayed::Created }))
+    }
+
+    async fn plan_update(&self, lost: &LostOrder, found: &Found, stored: Bytes) -> Result<Option<ReplayWrite>> {
+        let Found { order: here, version, archived } = found;
+        let next = merged(here, &lost.order)?;
+        if next == *here {
+            return Ok(None);
+        }
+        if *archived {
+            return Err(refusal(format!("it is archived here as {}, and cannot change", here.status)));
+        }
+
+        let id = &here.order_id;
+        let value = rewritten(stored, here, &next, &lost.document.value)?;
+        let mut transaction = Transaction::default().when(ORDERS, keys::order(id), Test::Version(*version)).then(
+            ORDERS,
+            keys::order(id),
+            put(value),
+        );
+
+        if here.status == Status::AwaitingPayment
+            && next.status != Status::AwaitingPayment
+            && let Some(taken) = self.orders.taken(id).await?
+        {
+            transaction = match next.status {
+                Status::Cancelled => returns::returning(transaction, id, &taken)?,
+                _ => transaction.then(ORDERS, keys::taken(id), Action::Delete),
+            };
+        }
+        Ok(Some(ReplayWrite { transaction, jobs: Vec::new(), result: Replayed::Updated }))
+    }
+
+    /// Refuses a transaction that would take more than a stock or a balance has. A dry run remembers what it adds.
+    async fn check_counters(&mut self, transaction: &Transaction) -> Result<()> {
+        let mut additions = Vec::new();
+        for (table, Operation { key, action }) in &transaction.operations {
+            let Action::Add { delta, .. } = *action else { continue };
+            let row = self.orders.client.table(table.as_str()).get(key.clone()).await?.body;
+            let shown = text::show(key);
+            let stored = row.map_or(Some(0), |row| std::str::from_utf8(&row.value).ok()?.parse::<i64>().ok());
+            let stored = stored.ok_or_else(|| refusal(format!("{table} {shown} is no integer: correct it")))?;
+
+            let counter = (table.clone(), key.clone());
+            let available = stored.saturating_add(self.planned.get(&counter).copied().unwrap_or(0));
+            if delta < 0 && available.saturating_add(delta) < 0 {
+                return Err(refusal(format!("it takes {} of {table} {shown}, which has {available}", -delta)));
+            }
+            additions.push((counter, delta));
+        }
+
+        if self.dry_run {
+            for (counter, delta) in additions {
+                let sum = self.planned.entry(counter).or_default();
+                *sum = sum.saturating_add(delta);
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The order `here` with the steps and changes that only `lost` has.
+fn merged(here: &Order, lost: &Order) -> Result<Order> {
+    if here.business_key != lost.business_key {
+        return Err(refusal("another order has its id"));
+    }
+    if here.trace.iter().zip(&lost.trace).any(|(one, other)| one.to != other.to) {
+        return Err(refusal(format!("it is {} in the file, but has become {} here", lost.status, here.status)));
+    }
+
+    let lost_changes = changes_missing_in(here, lost);
+    let has_own_changes = !changes_missing_in(lost, here).is_empty();
+    if let Some(first) = lost_changes.first().filter(|_| has_own_changes) {
+        let request = text::show(first.request_id.as_bytes());
+        return Err(refusal(format!("it has other changes here, which may repeat the lost request {request}")));
+    }
+
+    // A whole refund on one side has paid out the part that the other side has refunded.
+    let steps = lost.trace.len().cmp(&here.trace.len());
+    let refunds_twice = match steps {
+        Ordering::Less => here.status == Status::Refunded && lost.refunded() > here.refunded(),
+        Ordering::Greater => lost.status == Status::Refunded && here.refunded() > lost.refunded(),
+        Ordering::Equal => false,
+    };
+    if refunds_twice {
+        return Err(refusal("one cluster has refunded all of it, and the other a part"));
+    }
+
+    let mut next = here.clone();
+    for step in lost.trace.iter().skip(here.trace.len()) {
+        append(&mut next, Step { at_ms: step.at_ms.max(here.updated_ms), ..step.clone() });
+    }
+    if !lost_changes.is_empty() {
+        next.amount = lost.amount;
+        lost_changes.iter().try_for_each(|change| next.fields.merge(&change.fields))?;
+        for name in SERVICE_FIELDS {
+            next.fields.remove(name);
+            if let Some(json) = lost.fields.get(name) {
+                next.fields.insert(name.to_owned(), document::decode::<&RawValue>(ORDERS, json.as_bytes())?);
+            }
+        }
+    }
+
+    let content = |order: &Order| (order.status, order.amount, order.items.clone(), order.own_fields());
+    if steps != Ordering::Less && !has_own_changes && content(&next) != content(lost) {
+        return Err(refusal("its document differs in a way that no step or change explains"));
+    }
+    Ok(next)
+}
+
+/// The changes of `other` that `order` lacks.
+fn changes_missing_in(order: &Order, other: &Order) -> Vec<Change> {
+    let known = order.changes();
+    let mut missing = other.changes();
+    missing.retain(|change| known.iter().all(|own| own.request_id != change.request_id));
+    missing
+}
+
+fn append(order: &mut Order, step: Step) {
+    order.status = step.to;
+    order.updated_ms = step.at_ms;
+    order.trace.push(step);
+}
+
+/// The `stored` document of `here`, changed into that of `next`. The new steps keep the owners of their request ids.
+fn rewritten(mut stored: Bytes, here: &Order, next: &Order, lost: &[u8]) -> Result<Bytes> {
+    let mut before = here.clone();
+    for (step, owner) in next.trace.iter().zip(document::request_owners(lost)?).skip(here.trace.len()) {
+        let mut after = before.clone();
+        append(&mut after, step.clone());
+        stored = document::rewritten(&stored, &before, &after, owner.as_deref())?;
+        before = after;
+    }
+    document::rewritten(&stored, &before, next, None)
+}
+
+fn put(value: Bytes) -> Action {
+    Action::Put { value, ttl_ms: None }
+}
+
+fn refusal(text: impl Into<String>) -> Error {
+    Error::new(Reason::PreconditionFailed, text.into())
+}

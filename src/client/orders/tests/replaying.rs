@@ -1,0 +1,221 @@
+//! The replay of lost orders. The old primary is the model: after a replay, the new one has its orders and its stock.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use bytes::Bytes;
+use trivet_base::types::{ReadLevel, Row, ScanBounds};
+
+use super::*;
+use crate::orders::schema::{CHECKOUT_TABLES, ORDER_KEYS, ORDERS, ORDERS_ARCHIVE};
+use crate::orders::{
+    ArchiveParams, CheckoutJob, Expired, LostWrites, OwnFields, Replay, Replayed, SortedLosses, TimeoutHold, Update,
+};
+
+type Rows = BTreeMap<(&'static str, Bytes), Row>;
+
+async fn rows_of(store: &Store) -> Rows {
+    let mut rows = Rows::new();
+    for table in [ORDERS, ORDER_KEYS, ORDERS_ARCHIVE, "queue.mails"].into_iter().chain(CHECKOUT_TABLES) {
+        let found = store.orders.table(table).scan(ScanBounds::All).collect().await.expect("scanned");
+        rows.extend(found.into_iter().map(|row| ((table, row.key.clone()), row)));
+    }
+    rows
+}
+
+/// The old primary after the cut, and the new primary, which has its rows of the cut.
+struct Promotion {
+    old: Store,
+    new: Store,
+    seen: Rows,
+    lost: LostWrites,
+}
+
+impl Promotion {
+    async fn of(old: Store) -> Promotion {
+        let new = Store::with_transactions().await;
+        let seen = rows_of(&old).await;
+        for ((table, key), row) in &seen {
+            new.direct(|tables| tables.put(table, key.clone(), row.value.clone().expect("a value")));
+        }
+        Promotion { old, new, seen, lost: LostWrites::default() }
+    }
+
+    /// Saves the last call of the old primary as lost.
+    async fn lose(&mut self) {
+        let now = rows_of(&self.old).await;
+        let timestamp = now.values().map(|row| row.timestamp).max().expect("rows");
+        for (place, row) in self.seen.iter().filter(|(place, _)| !now.contains_key(*place)) {
+            self.lost.add(place.0, Row { timestamp, value: None, ..row.clone() });
+        }
+        for (place, row) in now.iter().filter(|(place, row)| self.seen.get(*place) != Some(*row)) {
+            self.lost.add(place.0, row.clone());
+        }
+        self.seen = now;
+    }
+
+    fn losses(&mut self) -> SortedLosses {
+        std::mem::take(&mut self.lost).sorted()
+    }
+}
+
+async fn replay(store: &Store, losses: &SortedLosses, dry_run: bool) -> Result<Vec<Replayed>> {
+    let mut replay = Replay::new(&store.orders, dry_run);
+    let mut results = Vec::new();
+    for lost in &losses.orders {
+        results.push(replay.order(lost).await?);
+    }
+    Ok(results)
+}
+
+async fn buy(store: &Store, cart: &str, items: &[(&str, u32)]) -> Option<String> {
+    let jobs = vec![CheckoutJob { queue: "mails".into(), ..CheckoutJob::default() }];
+    match store.checkout(&Checkout { jobs, ..checkout(cart, cart, items) }).await.expect("answered") {
+        CheckedOut::Ordered(created) => Some(created.found.order.order_id),
+        _ => None,
+    }
+}
+
+/// Makes one call of a shop. The order may refuse it.
+async fn act(store: &Store, ids: &mut Vec<String>, number: u64) {
+    let request = format!("r-{number}");
+    let kind = if ids.is_empty() { 0 } else { number % 12 };
+    if kind < 3 {
+        return ids.extend(buy(store, &request, &[("a", 1 + (number % 2) as u32), ("b", 1)]).await);
+    }
+
+    let update = Update::new(&ids[(number / 12) as usize % ids.len()], &request, "shop");
+    let update = match kind {
+        3..=5 => update.moving_to("paid"),
+        6 => update.moving_to("cancelled"),
+        7 => update.moving_to("shipped"),
+        8 => update.moving_to("refunding"),
+        9 => update.refunding(Amount::parse("1").expect("an amount")),
+        10 => update.setting(OwnFields::default().with_text("tracking", &request)),
+        _ => return drop(store.orders.archive(&ArchiveParams::default()).await.expect("archived")),
+    };
+    drop(store.orders.update(&update).await);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_replay_leads_to_the_orders_and_the_stock_of_the_old_primary_whichever_write_fails() {
+    for seed in 1..=12_u64 {
+        let mut state = seed;
+        let mut random = move || {
+            state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+            state >> 33
+        };
+
+        let old = Store::shop([8, 6, 90_000]).await;
+        let mut ids = Vec::new();
+        for _ in 0..6 {
+            act(&old, &mut ids, random()).await;
+        }
+        let mut promotion = Promotion::of(old).await;
+        for _ in 0..20 {
+            act(&promotion.old, &mut ids, random()).await;
+            promotion.lose().await;
+        }
+
+        let losses = promotion.losses();
+        let Promotion { old, new, .. } = &promotion;
+        assert!(losses.unreplayed.is_empty() && losses.other_tables.is_empty(), "{seed}: {:?}", losses.unreplayed);
+        let planned = replay(new, &losses, true).await.expect("planned");
+        assert_eq!(new.writes(), 0, "a dry run only reads");
+        assert!(!planned.iter().any(|result| matches!(result, Replayed::Refused(_))), "{seed}: {planned:?}");
+
+        new.fail(random() as usize % 3, if seed % 2 == 0 { Fault::Lost } else { Fault::Unanswered });
+        drop(replay(new, &losses, false).await);
+        new.heal();
+        replay(new, &losses, false).await.expect("replayed");
+        let again = replay(new, &losses, false).await.expect("repeated");
+        assert!(again.iter().all(|result| *result == Replayed::Present), "{seed}: {again:?}");
+
+        assert_eq!(new.counts(), old.counts(), "{seed}");
+        for id in &ids {
+            let order =
+                async |store: &Store| store.orders.get(id, ReadLevel::Linearizable).await.expect("found").body.order;
+            assert_eq!(order(new).await, order(old).await, "{seed}");
+        }
+        let keys = |store: &Store, table: &str, part: &str| {
+            Vec::from_iter(store.direct(|tables| tables.keys(table)).into_iter().filter(|key| key.contains(part)))
+        };
+        assert_eq!(keys(new, ORDERS, "/taken"), keys(old, ORDERS, "/taken"), "{seed}");
+        assert_eq!(keys(new, "queue.mails", "job/"), keys(old, "queue.mails", "job/"), "{seed}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_replay_continues_what_the_shop_has_entered_again_and_refuses_what_contradicts_it() {
+    let old = Store::shop([9, 1, 90_000]).await;
+    let mut ids = Vec::new();
+    for cart in ["repaid", "cancelled", "refunded"] {
+        ids.extend(buy(&old, cart, &[("a", 1)]).await);
+    }
+    old.transition(&step(&ids[2], Status::Paid, "early")).await.expect("paid");
+    let refund = |request| Update::new(&ids[2], request, "shop").refunding(Amount::parse("2").expect("an amount"));
+
+    let mut promotion = Promotion::of(old).await;
+    for (id, to) in [(&ids[0], Status::Paid), (&ids[0], Status::Shipped), (&ids[1], Status::Paid)] {
+        promotion.old.transition(&step(id, to, to.as_str())).await.expect("moved");
+        promotion.lose().await;
+    }
+    promotion.old.orders.update(&refund("lost")).await.expect("refunded");
+    promotion.lose().await;
+    for (cart, product) in [("sold out", "b"), ("bought again", "a")] {
+        buy(&promotion.old, cart, &[(product, 1)]).await.expect("in stock");
+        promotion.lose().await;
+    }
+    promotion.old.direct(|tables| tables.put(PRODUCT_STOCK, "a", "50"));
+    promotion.lose().await;
+
+    let losses = promotion.losses();
+    let new = &promotion.new;
+    new.transition(&step(&ids[0], Status::Paid, "again")).await.expect("paid");
+    new.transition(&step(&ids[1], Status::Cancelled, "no")).await.expect("cancelled");
+    new.orders.update(&refund("again")).await.expect("refunded");
+    buy(new, "other", &[("b", 1)]).await.expect("in stock");
+    buy(new, "bought again", &[("a", 1)]).await.expect("in stock");
+
+    let before = new.counts();
+    let planned = replay(new, &losses, true).await.expect("planned");
+    let results = replay(new, &losses, false).await.expect("replayed");
+    assert_eq!((&planned, &results[0], new.counts()), (&results, &Replayed::Updated, before));
+    let reasons = ["has become cancelled", "other changes", "product_stock b, which has 0", "now belongs to order"];
+    assert_eq!(results.len(), 1 + reasons.len());
+    for (result, reason) in results[1..].iter().zip(reasons) {
+        assert!(matches!(result, Replayed::Refused(text) if text.contains(reason)), "{result:?}");
+    }
+
+    let trace = new.direct(|tables| tables.order(&ids[0])).expect("an order").trace;
+    assert_eq!(Vec::from_iter(trace.iter().map(|step| step.request_id.as_str())), ["repaid", "again", "shipped"]);
+    assert_eq!(losses.unreplayed, ["product_stock a went from 5 to 50 without an order"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_dry_run_counts_the_stock_of_earlier_orders_and_a_paid_order_comes_first() {
+    let mut promotion = Promotion::of(Store::shop([3, 0, 90_000]).await).await;
+    let mut ids = Vec::new();
+    for cart in ["first", "second", "paid"] {
+        ids.extend(buy(&promotion.old, cart, &[("a", 1)]).await);
+        promotion.lose().await;
+    }
+    promotion.old.transition(&step(&ids[2], Status::Paid, "pay")).await.expect("paid");
+    promotion.lose().await;
+
+    let losses = promotion.losses();
+    let new = &promotion.new;
+    let later = buy(new, "later", &[("a", 1)]).await.expect("in stock");
+    let planned = replay(new, &losses, true).await.expect("planned");
+    assert!(matches!(planned[..], [Replayed::Created, Replayed::Created, Replayed::Refused(_)]), "{planned:?}");
+    assert_eq!((replay(new, &losses, false).await, &losses.orders[0].order.order_id), (Ok(planned), &ids[2]));
+
+    new.pass_ms(31 * 60_000);
+    let hold = TimeoutHold::new(&new.orders).expect("a queue");
+    assert_eq!(new.orders.expire(Duration::ZERO).await, Ok(vec![(later, Expired::Cancelled)]));
+    assert_eq!(new.orders.expire(Duration::ZERO).await, Ok(vec![]));
+    assert_eq!((hold.unpaid().await, hold.release().await), (Ok(vec![ids[0].clone()]), Ok(1)));
+    new.pass_ms(60_000);
+    assert_eq!(new.orders.expire(Duration::ZERO).await, Ok(vec![(ids[0].clone(), Expired::Cancelled)]));
+    assert_eq!(new.counts()[0], 2);
+}
