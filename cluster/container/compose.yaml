@@ -16,6 +16,8 @@ x-node: &node
   restart: unless-stopped
   # A node that stops transfers its leaderships and completes the calls in flight.
   stop_grace_period: 60s
+  # Without a limit, each of the three nodes would plan with three quarters of the machine's memory.
+  mem_limit: 2g
   environment:
     TRIVET_DATA: /var/lib/trivet
     TRIVET_LISTEN: 0.0.0.0:7401
