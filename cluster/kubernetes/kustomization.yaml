@@ -6,6 +6,7 @@ resources:
   - services.yaml
   - nodes.yaml
   - backup.yaml
+  - restore.yaml
 images:
   - name: trivet
     newTag: 0.6.0

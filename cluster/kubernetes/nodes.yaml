@@ -4,6 +4,8 @@ metadata:
   name: trivet
 spec:
   serviceName: trivet-nodes
+  # Only a default: set the number in your own kustomization. Keep the field, because `kubectl apply` resets a removed
+  # one to 1.
   replicas: 3
   # The pod trivet-N runs node N.
   ordinals: { start: 1 }
@@ -27,7 +29,15 @@ spec:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
+      # The spread constraints ignore a drained machine, so they alone would put its node beside another one.
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: { app.kubernetes.io/name: trivet }
       topologySpreadConstraints:
+        # For a kustomization that removes the affinity, to run more nodes than there are machines.
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
           whenUnsatisfiable: DoNotSchedule
@@ -42,11 +52,12 @@ spec:
       containers:
         - name: trivet
           image: trivet
-          # The first three nodes create the cluster; further ones join it. With exec, the node receives the signals.
+          # The first three nodes create the cluster; further ones join it. After recovery.yaml, all of them join.
+          # With exec, the node receives the signals.
           command: [sh, -ec]
           args:
             - |
-              if [ "$TRIVET_ID" -le 3 ]; then
+              if [ "$TRIVET_ID" -le 3 ] && [ -z "$RECOVERED" ]; then
                 set -- --found "1=trivet-1.$(DOMAIN):7401,2=trivet-2.$(DOMAIN):7401,3=trivet-3.$(DOMAIN):7401"
               else
                 set -- --join "trivet-1.$(DOMAIN):7401,trivet-2.$(DOMAIN):7401,trivet-3.$(DOMAIN):7401"
@@ -76,9 +87,10 @@ spec:
             httpGet: { path: /livez, port: http }
             timeoutSeconds: 5
             failureThreshold: 6
-          # No limit for the processor: a throttled leader misses its heartbeats.
+          # No limit for the processor: a throttled leader misses its heartbeats. The node plans with the limit of
+          # memory, and a pod that uses more than its request is evicted first, so keep the two equal.
           resources:
-            requests: { cpu: 500m, memory: 1Gi }
+            requests: { cpu: 500m, memory: 2Gi }
             limits: { memory: 2Gi }
           securityContext:
             allowPrivilegeEscalation: false
@@ -87,6 +99,7 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /var/lib/trivet }
             - { name: tls, mountPath: /etc/trivet/tls, readOnly: true }
+      # No emptyDir for /tmp, because `kubectl drain` refuses such pods. The pod of restore.yaml has one.
       volumes:
         - name: tls
           secret: { secretName: trivet-node, defaultMode: 0440 }
