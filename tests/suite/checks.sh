@@ -159,6 +159,7 @@ check_cluster_long() {
   needs_binary && needs_kafka && needs_tools && marked_tests "long" 1 --features kafka --tests
 }
 
+check_kubernetes() { tests/kubernetes/run; }
 check_workflows() { tests/platforms/workflows; }
 check_oldest_rust() { tests/platforms/oldest-rust; }
 check_arm64() { tests/platforms/arm64; }
