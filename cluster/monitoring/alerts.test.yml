@@ -21,6 +21,22 @@ tests:
         eval_time: 10m
         exp_samples: []
 
+  - name: a cluster without any backup alerts after a day, and one with daily backups never does
+    interval: 4m
+    input_series:
+      - series: 'trivet_last_backup_timestamp_seconds{job="never", instance="n1"}'
+        values: 0x730
+      - series: 'trivet_last_backup_timestamp_seconds{job="daily", instance="n1"}'
+        values: 0x374 86400x355
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 47h
+        exp_samples: []
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 48h30m
+        exp_samples:
+          - { labels: '{alertname="TrivetNoRecentBackup", job="never"}', value: 1 }
+
   - name: an election does not alert, and a lost quorum alerts once
     interval: 1m
     input_series:

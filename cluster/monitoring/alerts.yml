@@ -157,6 +157,24 @@ groups:
           summary: "No backup has followed within the `--hold` of the last one."
           remedy: "Run `trivet backup` again, and check the timer that should have run it."
 
+      - alert: TrivetNoRecentBackup
+        expr: time() - max by (job) (trivet_last_backup_timestamp_seconds) > 86400
+        for: 1d
+        labels:
+          severity: warning
+        annotations:
+          summary: "The cluster has had no complete backup for two days, or none in its first day."
+          remedy: "Run `trivet backup`, and check the job that should have run it. Silence the alert for a mirror whose primary is backed up."
+
+      - alert: TrivetTimeoutsHeld
+        expr: max by (job, code) (trivet_problems{code="TIMEOUTS_HELD"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The data has gone back in time, so the older timeouts of checkouts wait."
+          remedy: "List their unpaid orders with `trivet order expire --release --dry-run`. Enter the payments that the cluster has lost, then run `trivet order expire --release`."
+
       - alert: TrivetViewLags
         expr: max by (job, code) (trivet_problems{code="VIEW_LAGS"}) > 0
         for: 5m
