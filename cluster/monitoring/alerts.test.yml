@@ -37,6 +37,28 @@ tests:
         exp_samples:
           - { labels: '{alertname="TrivetNoRecentBackup", job="never"}', value: 1 }
 
+  - name: a quota alerts once for the cluster, first as filling and then as full
+    interval: 1m
+    input_series:
+      - series: 'trivet_problems{job="trivet", instance="n1", code="QUOTA_FILLS"}'
+        values: 1x5 0x5
+      - series: 'trivet_problems{job="trivet", instance="n2", code="QUOTA_FILLS"}'
+        values: 1x5 0x5
+      - series: 'trivet_problems{job="trivet", instance="n1", code="QUOTA_FULL"}'
+        values: 0x5 1x2 0x2
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="TrivetQuotaFills"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - { labels: '{alertname="TrivetQuotaFull"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+
   - name: an election does not alert, and a lost quorum alerts once
     interval: 1m
     input_series:

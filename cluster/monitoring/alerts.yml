@@ -101,7 +101,7 @@ groups:
           severity: error
         annotations:
           summary: "A disk is nearly full."
-          remedy: "Free disk space, enlarge the disk, or drop tables."
+          remedy: "Free disk space, enlarge the disk, add nodes, or delete rows or tables."
 
       - alert: TrivetClockWrong
         expr: trivet_problems{code="CLOCK_WRONG"} > 0
@@ -147,6 +147,24 @@ groups:
         annotations:
           summary: "A table or the catalog has fewer copies than desired."
           remedy: "Add nodes with `trivet serve --join`. The cluster then adds the copies."
+
+      - alert: TrivetQuotaFills
+        expr: max by (job, code) (trivet_problems{code="QUOTA_FILLS"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The tables of a rule use more than 80 % of their quota."
+          remedy: "Delete or archive rows, shorten the history, or raise the quota with `trivet rule apply`."
+
+      - alert: TrivetQuotaFull
+        expr: max by (job, code) (trivet_problems{code="QUOTA_FULL"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The tables of a rule exceed their quota, and refuse new data."
+          remedy: "Delete or archive rows, shorten the history, or raise the quota with `trivet rule apply`."
 
       - alert: TrivetBackupOverdue
         expr: max by (job, code) (trivet_problems{code="BACKUP_OVERDUE"}) > 0
