@@ -143,6 +143,7 @@ check_cluster_shipped() { needs_binary && process_tests --test cluster --test re
 
 check_cluster_further() { needs_binary && marked_tests "slice cluster" "$CLUSTERS"; }
 check_cluster_mirror() { needs_binary && marked_tests "slice mirror" "$CLUSTERS"; }
+check_cluster_partial() { needs_binary && marked_tests "slice partial" $((CLUSTERS / 2)); }
 check_cluster_owners() { needs_binary && marked_tests "slice owners" $((CLUSTERS / 2)); }
 check_cluster_costs() { needs_binary && test_prerequisites && marked_tests "slice costs" $((CLUSTERS / 2)); }
 check_cluster_timing() { needs_binary && test_prerequisites && marked_tests "slice timing" 1; }
