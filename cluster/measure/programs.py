@@ -19,7 +19,7 @@ from .tables import markdown, progress
 SCRIPTS = {name: name for name in ("overload", "backups", "capacity", "checks", "cost", "hot", "links", "lookups",
                                    "pauses", "profile", "quota", "sources", "switch", "versus")}
 SCRIPTS |= {"sizes": "scale", "view-lag": "views"}
-GROUPS_WITH_OPTIONS = (*SCRIPTS, "mirror", "idle", "failover", "freeze")
+GROUPS_WITH_OPTIONS = (*SCRIPTS, "mirror", "idle", "failover", "freeze", "job-stalls")
 LABEL_WIDTH = 14  # in the output of measure-mirror
 
 
