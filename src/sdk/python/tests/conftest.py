@@ -8,6 +8,7 @@ import time
 
 import pytest
 from blocking import Loop
+from mock_node import MockNode
 from proxy import Proxy
 
 import trivet
@@ -88,6 +89,14 @@ def proxy(endpoint):
     proxy = Proxy(endpoint)
     yield proxy
     proxy.close()
+
+
+@pytest.fixture
+def unready():
+    """A node that is cut off from its cluster."""
+    node = MockNode()
+    yield node
+    node.close()
 
 
 @pytest.fixture

@@ -9,8 +9,10 @@ class Proxy:
     """Passes connections on. `mode` is `pass`, `refuse`, `freeze` (drop everything) or `mute` (drop the answers)."""
 
     def __init__(self, target: str) -> None:
-        host, port = target.rsplit(":", 1)
-        self._target, self._sockets = (host, int(port)), []
+        self.target, self._sockets = target, []
+        """The node for new connections. A load balancer changes it, and leaves open connections alone."""
+        self.connections = 0
+        self.refuses_new = False
         self._listener = socket.create_server(("127.0.0.1", 0))
         self.endpoint = f"127.0.0.1:{self._listener.getsockname()[1]}"
         self.mode = "pass"
@@ -36,10 +38,12 @@ class Proxy:
         with contextlib.suppress(OSError):
             while True:
                 client, _ = self._listener.accept()
-                if self.mode == "refuse":
+                self.connections += 1
+                if self.mode == "refuse" or self.refuses_new:
                     client.close()
                     continue
-                node = socket.create_connection(self._target)
+                host, port = self.target.rsplit(":", 1)
+                node = socket.create_connection((host, int(port)))
                 self._sockets += [client, node]
                 threading.Thread(target=self._copy, args=(client, node, True), daemon=True).start()
                 threading.Thread(target=self._copy, args=(node, client, False), daemon=True).start()

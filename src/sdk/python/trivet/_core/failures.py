@@ -118,6 +118,11 @@ def is_outage(error: Error) -> bool:
     return is_temporary(error) and error.reason != "RATE_LIMITED"
 
 
+def is_unready(error: Error) -> bool:
+    """Whether a node's answer says that it is starting, stopping or cut off, so that another node may do better."""
+    return error.reason in ("NO_QUORUM", "NOT_READY")
+
+
 def _details(status: bytes) -> tuple[str | None, float | None]:
     """The reason and the pause in a `google.rpc.Status`. Reading these few fields directly saves a dependency."""
     reason = pause = None

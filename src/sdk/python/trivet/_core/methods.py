@@ -3,8 +3,8 @@
 from dataclasses import dataclass
 from typing import Generic, Literal, TypeVar
 
-from google.protobuf.empty_pb2 import Empty
 from google.protobuf.message import Message
+from google.protobuf.wrappers_pb2 import Int32Value
 
 from trivet._proto import admin, kv, orders, queue
 
@@ -32,7 +32,8 @@ _QUEUE, _LEASES = "/trivet.queue.v1.Queue/", "/trivet.queue.v1.Leases/"
 # For methods that make several calls themselves, or whose lost answer leaves jobs leased.
 _SLOW = 3.0
 
-HEALTH = Method("/grpc.health.v1.Health/Check", Empty)
+# `Int32Value` has the encoding of `HealthCheckResponse`, which saves a dependency.
+HEALTH = Method("/grpc.health.v1.Health/Check", Int32Value)
 TOPOLOGY = Method(_V1 + "Cluster/Topology", admin.TopologyResponse)
 LIST_RULES = Method(_V1 + "Rule/List", kv.RuleSet, urgent=True)
 # A repeat after a lost answer may count twice, which never allows too much.

@@ -35,6 +35,8 @@ _CHANNEL = (
     ("grpc.http2.max_pings_without_data", 0),
     ("grpc.initial_reconnect_backoff_ms", 100),
     ("grpc.max_reconnect_backoff_ms", 1_000),
+    # A node may restart with a new address. By default, gRPC keeps the old one for 30 seconds.
+    ("grpc.dns_min_time_between_resolutions_ms", 100),
     ("grpc.max_receive_message_length", inputs.MESSAGE_BYTES_MAX),
     # The global pool would share connections with other clients, and with the parent of a forked process.
     ("grpc.use_local_subchannel_pool", 1),

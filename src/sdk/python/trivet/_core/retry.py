@@ -7,7 +7,7 @@ have taken effect, every error except the shard's own verdict becomes `Undetermi
 import random
 import threading
 
-from trivet._core.failures import error_of, is_verdict
+from trivet._core.failures import error_of, is_unready, is_verdict
 from trivet.errors import Error, Undetermined
 
 # Retries without a pause. If a call needs more, the cluster is still changing.
@@ -77,16 +77,17 @@ class Attempts:
         self._count = self._hops = self._timeouts = self._unknown_table = 0
         self._open = False
         self._outage: Error | None = None
+        """The latest answer of an unready node. It explains more than a later failure to connect."""
 
     def stretch(self) -> int:
         """The factor for the next attempt's timeout. Two quick attempts suffice if only one node hangs."""
         return 1 << min(max(self._timeouts - 1, 0), 8)
 
-    def judge(self, error: Error, now: float) -> float:
-        """Returns the pause before the next attempt, or raises the final error."""
+    def judge(self, error: Error, now: float, *, answered: bool = True) -> float:
+        """Returns the pause before the next attempt, or raises the final error. `answered`: a node has sent it."""
         self._count += 1
         self.refused = error.kind == "back off" and error.reason not in ("KEY_LOCKED", "CONFLICT")
-        if error.reason == "NO_QUORUM":
+        if answered and is_unready(error):
             self._outage = error
         asked = error.retry_after or 0.0
         if error.reason == "UNKNOWN_TABLE" and self._unknown_table < min(UNKNOWN_TABLE_MAX, self._nodes - 1):
@@ -128,8 +129,8 @@ class Attempts:
     def give_up(self, last: Error) -> Error:
         """The final error if the deadline allows no further attempt."""
         reason, message = last.reason, last.message
-        if self._outage and reason in ("NOT_READY", "DEADLINE_EXCEEDED"):
-            message = self._outage.message
+        if self._outage and self._outage.message not in message:
+            message += f"; an earlier attempt failed with {self._outage}"
         if self._open and last.kind != "undetermined":
             reason, message = "RESULT_UNDETERMINED", f"an earlier attempt may have taken effect: {message}"
         elif last.kind == "undetermined" and self._effect == "none":

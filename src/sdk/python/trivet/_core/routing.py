@@ -12,9 +12,13 @@ TRY_EVERY = 1.0
 # The timeout of a read that has waited for less than this says nothing about the shard.
 WAITED_MIN = 0.1
 ENTRIES_MAX = 65_536
+# The reasons that show a failed shard, besides a timeout.
+SHARD_FAILURES = ("NO_QUORUM", "NOT_READY", "NOT_LEADER", "TOO_STALE")
 
 Place = int | str
 """The id of a shard, or the name of a table that the map lacks."""
+Need = tuple[Place, int]
+"""A place and a group of read levels that fail together."""
 
 
 class ShardMap:
@@ -96,11 +100,11 @@ class Outages:
     """Remembers failed shards, so that reads with a fallback need not wait for them (a circuit breaker)."""
 
     def __init__(self) -> None:
-        self._next_try: dict[tuple[Place, int], float] = {}
+        self._next_try: dict[Need, float] = {}
 
     def may_try(self, place: Place, level: Level, now: float) -> bool:
         """Whether a read should try the shard. During an outage, this is true for one caller at a time."""
-        need = (place, _need(level))
+        need = need_of(place, level)
         next_try = self._next_try.get(need)
         if next_try is not None:
             if now < next_try:
@@ -108,20 +112,24 @@ class Outages:
             self._next_try[need] = now + TRY_EVERY
         return True
 
-    def note(self, place: Place, level: Level, reason: str | None, begun: float, now: float) -> None:
-        """Records the result of a read: the reason of its failure, or `None`."""
+    def note(self, place: Place, level: Level, reason: str | None, begun: float, now: float) -> bool:
+        """Records the result of a read: the reason of its failure, or `None`. Returns whether the shard has failed."""
+        has_failed = reason in SHARD_FAILURES or (reason == "DEADLINE_EXCEEDED" and now - begun >= WAITED_MIN)
         if reason is None:
-            self._next_try.pop((place, _need(level)), None)
-        elif reason in ("NO_QUORUM", "NOT_READY", "NOT_LEADER", "TOO_STALE") or (
-            reason == "DEADLINE_EXCEEDED" and now - begun >= WAITED_MIN
-        ):
+            self.forget(place, level)
+        elif has_failed:
             if len(self._next_try) >= ENTRIES_MAX:
                 self._next_try.clear()
-            self._next_try[place, _need(level)] = now + TRY_EVERY
+            self._next_try[need_of(place, level)] = now + TRY_EVERY
+        return has_failed
+
+    def forget(self, place: Place, level: Level) -> None:
+        """Lets all reads try the shard again."""
+        self._next_try.pop(need_of(place, level), None)
 
 
-def _need(level: Level) -> int:
+def need_of(place: Place, level: Level) -> Need:
     """Reads that need the leader can fail while others succeed. Reads with similar ages fail together."""
     if level.max_age is None:
-        return -1
-    return -2 if level.max_age == math.inf else int(level.max_age * 1000).bit_length()
+        return place, -1
+    return place, -2 if level.max_age == math.inf else int(level.max_age * 1000).bit_length()

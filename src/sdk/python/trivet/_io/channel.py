@@ -98,6 +98,10 @@ class Channel:
             if channel is not None:
                 channel.close()
 
+    def is_closed(self) -> bool:
+        """Whether the channel refuses calls. It also does so at the exit, and in the child of a fork."""
+        return self._closed
+
     def close(self) -> None:
         """Ends all calls, and refuses later ones."""
         self._closed = True

@@ -24,7 +24,9 @@ from trivet._core.switches import Switches
 from trivet._io.aio import runtime
 from trivet._io.aio.link import ROW_CALLS_MAX
 from trivet._proto import admin, kv
-from trivet.aio._nodes import PROBE_TIMEOUT, PROBER, Node, Nodes
+from trivet.aio._node import CHECK_EVERY, Node
+from trivet.aio._nodes import PROBE_TIMEOUT, PROBER, Nodes
+from trivet.aio._probes import Probes
 from trivet.aio._window import Window
 from trivet.errors import Error, Unavailable
 
@@ -47,6 +49,7 @@ class Core:
         self.nodes = Nodes(settings, self.tasks)
         self.map = self.nodes.map
         self.outages = Outages()
+        self.probes = Probes(self.nodes, self.outages, self.tasks)
         self.row_json = settings.row_json
         self.near = NearCache(settings.near_cache_bytes) if settings.near_cache_bytes else None
         self.reading: dict[Name, runtime.Event] = {}
@@ -57,6 +60,8 @@ class Core:
         """The watches that do not know their position yet, with their tables."""
         self._explained: set[str] = set()
         """The views for which the client has explained the form of the keys."""
+        self.over_quota: set[str] = set()
+        """The cache tables whose full quota the client has reported."""
         self.closed = False
         self._windows: dict[str, Window] = {}
         """Each method has its own, so that a burst of jobs delays no checkout."""
@@ -108,6 +113,7 @@ class Core:
                 raise RuntimeError("the client is closed")
 
             span = method.attempt * (attempts.stretch() if attempts else 1) + wait
+            link, answered = None, False
             try:
                 leader = None if place is None else self.map.leaders.get(place)
                 node = self.nodes.pick(leader, node, now)
@@ -117,19 +123,20 @@ class Core:
                 timeout = deadline - now if method.effect == "once" else min(deadline - now, span)
                 if timeout <= 0:
                     raise NoAnswer("the deadline has passed", timed_out=True, sent=False)
-                response = await node.link.call(method, request, timeout, origin, self._seen if writes else 0)
+                link = node.link
+                response = await node.call(method, request, timeout, origin, self._seen if writes else 0)
             except NoAnswer as silence:
                 assert node is not None
-                # A node that answers other calls is only busy.
-                if not silence.timed_out or (silence.sent and node.answered < now):
+                # A node that answers other calls is only busy. A replaced connection says nothing about the new one.
+                if link is node.link and (not silence.timed_out or (silence.sent and node.answered < now)):
                     self.nodes.suspect(node)
                 error = silence.error(node.endpoint, writes=writes)
             except Error as refusal:
-                if node and refusal.reason == "NOT_READY":
-                    self.nodes.suspect(node)
-                elif node:
+                if node and refusal.reason != "NOT_READY":
                     node.answered = monotonic()
-                error = refusal
+                elif node and link is node.link:
+                    self.nodes.suspect(node)
+                error, answered = refusal, node is not None
             else:
                 node.answered = monotonic()
                 if attempts and attempts.refused:
@@ -144,7 +151,7 @@ class Core:
                     window.leave()
 
             attempts = attempts or Attempts(method.effect, len(self.nodes.all), begun, deadline)
-            await runtime.sleep(attempts.judge(error, monotonic()))
+            await runtime.sleep(attempts.judge(error, monotonic(), answered=answered))
             budget = refused if attempts.refused else self._budget
             while (now := monotonic()) < attempts.last_call and not budget.spend(now):
                 await runtime.sleep(min(attempts.throttled(), attempts.last_call - now))
@@ -208,40 +215,41 @@ class Core:
             self._switches_fetched.set()
         if self._switches_denied:
             raise self._switches_denied.with_traceback(None)
+
+        # A cut-off node sends no new rules, and only other calls would reveal that.
+        self.nodes.check(quiet_for=CHECK_EVERY)
         return self._switches
 
     async def _follow_switches(self) -> None:
         pauses = Backoff(0.05, 1.0)
+        node: Node | None = None
         while not self.closed:
             try:
                 self._switches.learn(await self.call(methods.LIST_RULES, admin.ListRulesRequest(), PROBER))
                 self._switches_denied = None
                 self._switches_fetched.set()
-                node = self.nodes.pick(None, None, monotonic()) or await self.nodes.first_up(
+                node = self.nodes.pick(None, node, monotonic()) or await self.nodes.first_up(
                     monotonic() + PROBE_TIMEOUT
                 )
                 # The node sends the rules on each pipelined stream, also on one without calls.
-                stream = node.link.stream(methods.PIPELINE, kv.PipelineResponse, PROBER)
-                try:
+                with node.stream(methods.PIPELINE, kv.PipelineResponse, PROBER, lambda old: old.cancel()) as stream:
                     while (response := await stream.receive()) is not None:
                         if response.HasField("rules"):
                             self._switches.learn(response.rules)
                             pauses = Backoff(0.05, 1.0)
-                finally:
-                    stream.cancel()
             except (Error, NoAnswer, RuntimeError) as error:
                 LOG.debug("cannot follow the switches, and will retry: %s", error)
                 if isinstance(error, Error) and not is_temporary(error) and self._switches.revision < 0:
                     self._switches_denied = error
                 self._switches_fetched.set()
-            await runtime.sleep(pauses.next())
+            await self.tasks.pause(pauses.next())
 
     def close(self) -> None:
         """Ends the background work and the connections. Any thread may call this."""
         self.closed = True
         self.tasks.cancel()
         for node in self.nodes.all:
-            node.link.close()
+            node.close()
 
 
 def _held_back(attempts: Attempts | None) -> Error:

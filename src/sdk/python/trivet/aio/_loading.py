@@ -9,13 +9,15 @@ from contextvars import ContextVar
 from functools import partial
 from typing import TYPE_CHECKING
 
-from trivet._core import inputs
+from trivet._core import inputs, methods
 from trivet._core.cache_entry import Entry, Policy
 from trivet._core.clock import monotonic, now_ms
-from trivet._core.failures import is_temporary
+from trivet._core.failures import is_temporary, is_unready
 from trivet._core.options import LINEARIZABLE, Level
+from trivet._core.quotas import exceeded_quota
 from trivet._core.retry import Backoff
 from trivet._io.aio import runtime
+from trivet._proto import admin, kv
 from trivet.aio._core import LOG, Core
 from trivet.errors import Conflict, Error
 from trivet.results import Loaded
@@ -156,16 +158,19 @@ class Flight:
         except Error as error:
             if error.reason in TOO_LARGE:
                 return False
-            if not is_temporary(error):
+            if await self._is_over_quota(error):
+                # A quota accepts only deletions, and a claim that stays would make other clients wait.
+                self.shareable = await self._release(Entry(), claim)
+            elif not is_temporary(error):
                 await self._release(old, claim)
                 raise
         return True
 
     async def _claim(self, entry: Entry | None) -> tuple[Entry, int | None]:
-        """Returns the newest entry, and the version of the claim. A fresh entry or an outage gives no claim."""
+        """Returns the newest entry, and the version of the claim. A fresh entry, an outage or a quota gives none."""
         policy, old, refused = self.policy, entry or Entry(), 0
         until, pauses = monotonic() + policy.load_timeout / 1000, Backoff(0.01, 0.2)
-        while entry and refused < CLAIMS_MAX:
+        while entry and refused < CLAIMS_MAX and not self._is_down():
             old, now = entry, now_ms()
             if entry.left(now):
                 break
@@ -185,10 +190,39 @@ class Flight:
                     # The old value leaves no space for the claim.
                     entry = Entry(version=version)
                     continue
-                if not is_temporary(error):
+                if not is_temporary(error) and not await self._is_over_quota(error):
                     raise
+                if is_unready(error) or error.reason in ("DEADLINE_EXCEEDED", "RESULT_UNDETERMINED"):
+                    self._probe()
                 break
         return entry or old, None
+
+    def _is_down(self) -> bool:
+        """Whether a claim would only wait for its timeout."""
+        place = self._core.map.locate(self._table.name, self._key)
+        return any(self._core.probes.is_down(place, level) for level in (LINEARIZABLE, self._table._level))
+
+    def _probe(self) -> None:
+        """Spares later claims the wait. Their reads may not notice the outage, if they accept older answers."""
+        core, table = self._core, self._table
+        place, request = core.map.locate(table.name, self._key), kv.GetRequest(table=table.name, key=self._key)
+        core.probes.begin(place, LINEARIZABLE, partial(core.call, methods.GET, request, table._origin, place))
+
+    async def _is_over_quota(self, refusal: Error) -> bool:
+        """Whether a quota explains the refusal of a write. Warns once for each table."""
+        if refusal.reason != "REFUSED_BY_RULE":
+            return False
+        try:
+            rules = await self._core.call(methods.LIST_RULES, admin.ListRulesRequest(), self._table._origin)
+        except Error:
+            return False
+
+        name = self._table.name
+        quota = exceeded_quota(rules, name, now_ms())
+        if quota and name not in self._core.over_quota:
+            self._core.over_quota.add(name)
+            LOG.warning("table %s is over the quota %s, so each miss loads: delete rows, or raise it", name, quota)
+        return quota is not None
 
     async def _release(self, old: Entry, claim: int | None) -> bool:
         """Puts the old entry back. False if it was invalidated meanwhile."""

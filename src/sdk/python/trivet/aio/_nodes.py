@@ -14,9 +14,9 @@ from trivet._core.failures import NoAnswer
 from trivet._core.options import Origin, Settings
 from trivet._core.routing import ShardMap
 from trivet._io.aio import runtime
-from trivet._io.aio.link import Link
 from trivet._io.diagnose import explain_http_port, may_be_http_port
 from trivet._proto import admin
+from trivet.aio._node import Node
 from trivet.errors import Error, Invalid, Unavailable, Unsupported
 
 PROBE_EVERY = 1.0
@@ -25,24 +25,14 @@ TOPOLOGY_EVERY = 5.0
 PROBER = Origin(PROBE_TIMEOUT)
 
 
-class Node:
-    """An endpoint."""
-
-    def __init__(self, endpoint: str, link: Link) -> None:
-        self.endpoint, self.link = endpoint, link
-        self.answered = 0.0
-        """The time of its latest answer."""
-        self.probing = False
-        self.failure: Error | None = None
-        """Why its latest probe has failed."""
-
-
 class Nodes:
     """The endpoints that the application has named. The cluster's own addresses may be unreachable from here."""
 
     def __init__(self, settings: Settings, tasks: runtime.Tasks) -> None:
-        self.all = [Node(endpoint, Link(endpoint, settings, tasks)) for endpoint in settings.endpoints]
+        self.all = [Node(endpoint, settings, tasks, self._probe_anew) for endpoint in settings.endpoints]
         self.map = ShardMap()
+        self.are_silent = False
+        """Whether a call has found no node, and none has answered since."""
         self._settings, self._tasks = settings, tasks
         self._up: list[Node] = []
         self._addresses: dict[int, str] = {}
@@ -80,7 +70,10 @@ class Nodes:
                 return up[0]
             if not probing or not await probed.wait(max(0.0, until - monotonic())):
                 break
-        causes = [node.failure.message if node.failure else f"{node.endpoint} does not answer" for node in self.all]
+
+        with self._lock:
+            self.are_silent = not self._up
+        causes = [_cause(node) for node in self.all]
         if all(isinstance(node.failure, Invalid) for node in self.all):
             raise Invalid("; ".join(causes))
         raise Unavailable(f"no node is reachable: {'; '.join(causes)}", "DEADLINE_EXCEEDED" if probing else "NOT_READY")
@@ -89,6 +82,21 @@ class Nodes:
         """Avoids a node until it has answered a probe."""
         with self._lock:
             self._up = [other for other in self._up if other is not node]
+
+    def is_closed(self) -> bool:
+        """Whether the connections refuse all further calls."""
+        return self.all[0].link.is_closed()
+
+    def check(self, *, quiet_for: float = 0.0) -> None:
+        """Asks in the background whether the nodes are ready, except those that have answered within this time."""
+        for node in self._up:
+            if monotonic() - node.answered >= quiet_for:
+                node.check()
+
+    def _probe_anew(self, node: Node) -> None:
+        """Probes a new connection. A probe of the old one may wait until its timeout."""
+        if node not in self._up:
+            self._tasks.spawn(partial(self._probe, node, topology=not self._addresses))
 
     def _probe_all(self, now: float) -> None:
         with self._lock:
@@ -101,13 +109,14 @@ class Nodes:
 
     async def _probe(self, node: Node, *, topology: bool) -> None:
         failure: Error | None = None
+        link = node.link
         try:
             if topology:
-                answer = await node.link.call(methods.TOPOLOGY, admin.TopologyRequest(), PROBE_TIMEOUT, PROBER)
+                answer = await node.call(methods.TOPOLOGY, admin.TopologyRequest(), PROBE_TIMEOUT, PROBER)
                 self.map.learn(answer)
                 self._addresses = {other.id: other.address for other in answer.nodes}
             else:
-                await node.link.call(methods.HEALTH, admin.TopologyRequest(), PROBE_TIMEOUT, PROBER)
+                await node.call(methods.HEALTH, admin.TopologyRequest(), PROBE_TIMEOUT, PROBER)
         except NoAnswer as silence:
             failure = silence.error(node.endpoint, writes=False)
             if may_be_http_port(silence):
@@ -117,13 +126,20 @@ class Nodes:
         except Error as error:
             # After other errors, such as a wrong token, the calls themselves report what is wrong.
             failure = error if error.reason == "NOT_READY" else None
+            node.refusal = failure
+
         with self._lock:
             if failure is None:
-                node.answered = monotonic()
+                node.answered, node.refusal, self.are_silent = monotonic(), None, False
                 self._up = [other for other in self.all if other is node or other in self._up]
-            node.failure, node.probing = failure, False
+            if failure is None or link is node.link:
+                node.failure = failure
+            node.probing = False
             probed, self._probed = self._probed, runtime.Event()
         probed.set()
+
+        if failure and link is node.link:
+            node.search()
 
     async def _explain(self, node: Node, failure: Error) -> Error:
         """The failure of a probe, or a better one if the endpoint is the HTTP port of a node."""
@@ -131,6 +147,12 @@ class Nodes:
             return node.failure
         explained = await runtime.run_blocking(partial(explain_http_port, node.endpoint, self._settings))
         return Invalid(explained) if explained else failure
+
+
+def _cause(node: Node) -> str:
+    """Why a node gets no calls."""
+    cause = node.failure.message if node.failure else f"{node.endpoint} does not answer"
+    return cause if node.refusal in (None, node.failure) else f"{cause} (its last answer was {node.refusal})"
 
 
 def _not_grpc(endpoint: str) -> str:

@@ -89,10 +89,6 @@ class Reader(Handle):
         steps = [(level, deadline)] if older is None else [(level, (begun + deadline) / 2), (older, deadline)]
         failure: Error = Unavailable("the shard has just failed to answer other reads", "NO_QUORUM")
         for step, until in steps:
-            now = monotonic()
-            is_last_hope = step is steps[-1][0] and not has_answer
-            if not (place is None or core.outages.may_try(place, step, now) or is_last_hope):
-                continue
             wanted = kv.ReadLevel()
             if step.message:
                 wanted.CopyFrom(step.message)
@@ -101,10 +97,19 @@ class Reader(Handle):
                 wanted.or_older_ms = int(min((older.max_age or 0) * 1000, inputs.UINT64_MAX))
             if self._source_age is not None:
                 wanted.max_source_age_ms = int(self._source_age * 1000)
-            reason = None
+
+            now, reason = monotonic(), None
+            request, target = build(level=wanted), place if step.max_age is None else None
+            is_last_hope = step is steps[-1][0] and not has_answer
+            if place is not None and not is_last_hope:
+                if core.probes.is_down(place, step):
+                    core.probes.offer(place, step, partial(core.call, method, request, self._origin, target))
+                    continue
+                if not core.outages.may_try(place, step, now):
+                    continue
+
             try:
-                target = place if step.max_age is None else None
-                response = await core.call(method, build(level=wanted), self._origin, target, deadline=until)
+                response = await core.call(method, request, self._origin, target, deadline=until)
                 if self._source_age is not None and None in map(decode.source_age_of, _headers(response)):
                     raise error_of("SOURCE_BEHIND", "the node states no source age: upgrade it")
                 if step is not level:
@@ -119,18 +124,22 @@ class Reader(Handle):
                 if not is_outage(error) or reason == "SOURCE_BEHIND":
                     raise
             finally:
-                if place is not None:
-                    core.outages.note(place, step, reason, now, monotonic())
+                has_failed = place is not None and core.outages.note(place, step, reason, now, monotonic())
+            if place is not None and has_failed and not is_last_hope:
+                core.probes.begin(place, step, partial(core.call, method, request, self._origin, target))
         raise failure
 
     async def _get(
         self, table: str, key: bytes, level: Level, default: bytes | None, expiring: bool = False
     ) -> Row | None:
-        """Reads one key: from the near cache, the cluster, an older copy, or else returns the default value."""
+        """Reads one key: from the near cache, the cluster, an older copy, or else returns the default value.
+
+        `expiring` marks a read of `get_or_load`, whose loader is its fallback.
+        """
         core, name = self._cores.current(), (table, key)
         near, older, bound = core.near, self._older_than(level), self._source_age
         default = default if level.as_of is None else None
-        deadline, ended = None, None
+        deadline, ended, place = None, None, core.map.locate(table, key)
         if near and level.max_age is not None and level.max_age >= AGE_MIN:
             now = monotonic()
             copy = near.find(name, level.max_age, now, bound, expiring)
@@ -138,7 +147,8 @@ class Reader(Handle):
                 ended, deadline = runtime.Event(), now + self._origin.timeout
                 if (other := core.reading.setdefault(name, ended)) is not ended:
                     ended = None
-                    await other.wait(min(SHARED_MAX, self._origin.timeout / 4))
+                    if not ((older or expiring or default is not None) and core.probes.is_down(place, level)):
+                        await other.wait(min(SHARED_MAX, self._origin.timeout / 4))
                     copy = near.find(name, level.max_age, now := monotonic(), bound, expiring)
             if copy is not None:
                 if len(core.renewing) < RENEWALS_MAX and near.claim_renewal(copy, level.max_age, now):
@@ -148,10 +158,9 @@ class Reader(Handle):
         accepted = older.max_age if older and near else None
         asked = monotonic()
         try:
-            has_answer = default is not None or bool(
-                near and accepted and near.find(name, accepted, asked, bound, expiring)
-            )
-            build, place = partial(kv.GetRequest, table=table, key=key), core.map.locate(table, key)
+            has_copy = bool(near and accepted and near.find(name, accepted, asked, bound, expiring))
+            has_answer = has_copy or expiring or default is not None
+            build = partial(kv.GetRequest, table=table, key=key)
             answer = await self._read(core, methods.GET, build, level, place, has_answer=has_answer, deadline=deadline)
             if near and ended:
                 near.store(name, answer, asked, monotonic(), expiring)

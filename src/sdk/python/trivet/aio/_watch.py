@@ -20,6 +20,8 @@ from trivet.results import Change, ChangePage
 
 # How long a request waits at the node for a change.
 WAIT = 1.0
+# An empty page of this age, or of none, suggests that its node is cut off from the others.
+AGE_SUSPECT = 3.0
 # Marks a cursor that is a version. The cluster's cursors never have a dot.
 AFTER = "after."
 
@@ -156,4 +158,6 @@ class Watch:
             self._cursor = start
         else:
             self._cursor = end
+            if (age := decode.age_of(page.header)) is None or age > AGE_SUSPECT:
+                core.nodes.check()
         self._position, self._last = end, ChangePage([], end, decode.age_of(page.header), page.complete_until)

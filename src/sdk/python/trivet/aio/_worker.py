@@ -15,6 +15,7 @@ from trivet._io.aio import runtime
 from trivet._io.aio.link import Stream
 from trivet._proto import queue as messages
 from trivet.aio._core import LOG
+from trivet.aio._node import CHECK_EVERY, Node
 from trivet.errors import Error, NotFound, Unsupported
 from trivet.results import Job
 
@@ -54,6 +55,8 @@ class _Inbox:
     def __init__(self, stream: Stream[messages.ReceiveResponse]) -> None:
         self.stream, self.ended = stream, runtime.Event()
         self.received, self.answered = 0, monotonic()
+        self.delivered = self.answered
+        """The time of the latest job, or else of the start."""
         self.failure: Error | NoAnswer | None = None
 
 
@@ -73,6 +76,8 @@ class Worker:
         self._queue, self._handler, self._places, self._lease = queue, handler, places, lease
         self._retry_after, self._until_empty, self._stop = retry_after, until_empty, stop
         self._core = queue._cores.current()
+        self._node: Node | None = None
+        """The node of the latest stream. The next stream prefers another."""
         self._held: set[_Delivery] = set()
         self._due: runtime.Fifo[_Delivery | None] = runtime.fifo()
         self._handlers: list[runtime.Task] = []
@@ -150,38 +155,47 @@ class Worker:
         return True
 
     async def _receive(self) -> None:
-        """Grants a credit for each free place on one stream, until the stream ends or the worker should stop."""
+        """Takes jobs from one stream, until it ends, the client leaves its node, or the worker should stop."""
         nodes, origin = self._core.nodes, self._queue._origin
-        node = nodes.pick(None, None, monotonic()) or await nodes.first_up(monotonic() + origin.timeout)
-        inbox = _Inbox(node.link.stream(methods.RECEIVE, messages.ReceiveResponse, origin))
-        request = messages.ReceiveRequest(queue=self._queue.name, lease_ms=round(self._lease * 1000))
-        granted = 0
-        try:
+        node = nodes.pick(None, self._node, monotonic()) or await nodes.first_up(monotonic() + origin.timeout)
+        self._node, link, left = node, node.link, runtime.Event()
+        with node.stream(methods.RECEIVE, messages.ReceiveResponse, origin, lambda _: left.set()) as stream:
+            inbox = _Inbox(stream)
             self._core.tasks.spawn(partial(self._read, inbox))
-            while not inbox.ended.is_set() and not self._should_stop():
-                if monotonic() > inbox.answered + SILENCE_MAX:
-                    inbox.failure = NoAnswer("the stream of jobs is silent", timed_out=True)
-                    break
-                # In this order, a job that arrives meanwhile counts twice instead of not at all.
-                unused = granted - inbox.received
-                request.credit = max(0, self._places - unused - len(self._held))
-                if request.credit or request.queue:
-                    granted += request.credit
-                    inbox.stream.send(request)
-                    request = messages.ReceiveRequest()
-                await self._wait_for_a_job_to_end()
+            await self._grant(inbox, node, left)
             if inbox.failure is None:
                 # Jobs that are under way would stay leased if the stream were cancelled at once.
-                inbox.stream.send(None)
+                stream.send(None)
                 await inbox.ended.wait(min(origin.timeout, SILENCE_MAX))
-        finally:
-            inbox.stream.cancel()
-        failure = inbox.failure
+            failure = inbox.failure
+
         await inbox.ended.wait(LOOK_EVERY)
         if failure:
-            if not isinstance(failure, Error) or failure.reason == "NOT_READY":
-                nodes.suspect(node)
+            if link is node.link:
+                node.note(failure)
+                if not isinstance(failure, Error) or failure.reason == "NOT_READY":
+                    nodes.suspect(node)
             raise failure
+
+    async def _grant(self, inbox: _Inbox, node: Node, left: runtime.Event) -> None:
+        """Grants a credit for each free place, until the stream ends or should end."""
+        request = messages.ReceiveRequest(queue=self._queue.name, lease_ms=round(self._lease * 1000))
+        granted = 0
+        while not (inbox.ended.is_set() or left.is_set() or self._should_stop()):
+            if monotonic() > inbox.answered + SILENCE_MAX:
+                inbox.failure = NoAnswer("the stream of jobs is silent", timed_out=True)
+                break
+            if monotonic() > inbox.delivered + CHECK_EVERY:
+                node.check()
+
+            # In this order, a job that arrives meanwhile counts twice instead of not at all.
+            unused = granted - inbox.received
+            request.credit = max(0, self._places - unused - len(self._held))
+            if request.credit or request.queue:
+                granted += request.credit
+                inbox.stream.send(request)
+                request = messages.ReceiveRequest()
+            await self._wait_for_a_job_to_end()
 
     async def _read(self, inbox: _Inbox) -> None:
         try:
@@ -192,6 +206,7 @@ class Worker:
                 for job in response.jobs:
                     self._begin(self._queue._job_of(job))
                     inbox.received += 1
+                    inbox.delivered = inbox.answered
         except (Error, NoAnswer) as error:
             inbox.failure = error
         finally:

@@ -25,7 +25,7 @@ class Link:
     def __init__(self, endpoint: str, settings: Settings, tasks: Tasks) -> None:
         self._channel, self._tasks = Channel(endpoint, settings), tasks
         self._pipeline: Pipeline | None = None
-        self.close = self._channel.close
+        self.close, self.is_closed = self._channel.close, self._channel.is_closed
 
     async def call(self, method: Method[R], request: Message, timeout: float, origin: Origin, seen: int = 0) -> R:
         """Makes one attempt. Raises `Error` or `NoAnswer`."""

@@ -134,6 +134,11 @@ class Tasks:
         """Runs work for several callers. It continues if the caller is cancelled."""
         self.spawn(work)
 
+    async def pause(self, seconds: float) -> bool:
+        """Pauses background work, and returns true. `cancel` ends the task instead."""
+        await asyncio.sleep(seconds)
+        return True
+
     def cancel(self) -> None:
         """Cancels all work. Any thread may call this, also after the end of the loop."""
         with contextlib.suppress(RuntimeError):

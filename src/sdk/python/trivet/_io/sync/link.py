@@ -25,6 +25,7 @@ class Link:
     def __init__(self, endpoint: str, settings: Settings, tasks: Tasks) -> None:
         self._channel = Channel(endpoint, settings)
         self.stream, self._new_channel = self._channel.stream, partial(Channel, endpoint, settings)
+        self.is_closed = self._channel.is_closed
         self._spares: list[Channel] = []
         """Idle channels for native threads under gevent: at most one for each thread that has called at one time."""
         self._closed = False

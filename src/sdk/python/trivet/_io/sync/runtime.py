@@ -137,6 +137,9 @@ class Task:
 class Tasks:
     """The background work of a client. It ends by itself when the client is closed."""
 
+    def __init__(self) -> None:
+        self._cancelled = Event()
+
     def spawn(self, work: Callable[[], object]) -> Task:
         """Starts work in the background."""
         return Task(work)
@@ -145,5 +148,10 @@ class Tasks:
         """Runs work for several callers. It uses the caller's thread, whose local state it may need."""
         work()
 
+    def pause(self, seconds: float) -> bool:
+        """Pauses background work. Returns false as soon as the work should end."""
+        return not self._cancelled.wait(seconds)
+
     def cancel(self) -> None:
-        """Lets the work run on, since a thread cannot be interrupted."""
+        """Ends all pauses. Other work runs on, since a thread cannot be interrupted."""
+        self._cancelled.set()
