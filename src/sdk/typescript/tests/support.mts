@@ -73,6 +73,9 @@ export class Proxy {
   /** `mute` drops the node's answers, and `down` closes new connections. */
   mode: "open" | "mute" | "down" = "open";
   address = "";
+  /** The node for new connections. A load balancer changes it, and leaves open connections alone. */
+  target = ENDPOINT;
+  connections = 0;
   private readonly sockets = new Set<net.Socket>();
 
   static async start(t: TestContext): Promise<Proxy> {
@@ -95,11 +98,12 @@ export class Proxy {
   }
 
   private forward(caller: net.Socket): void {
+    this.connections++;
     if (this.mode === "down") {
       caller.destroy();
       return;
     }
-    const node = net.connect(Number(ENDPOINT.split(":")[1]), "127.0.0.1");
+    const node = net.connect(Number(this.target.split(":")[1]), "127.0.0.1");
     caller.pipe(node);
     node.on("data", (bytes: Buffer) => this.mode === "open" && caller.write(bytes));
     for (const socket of [caller, node]) {

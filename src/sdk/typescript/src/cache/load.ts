@@ -4,8 +4,8 @@
 // unchanged. So one client loads for all, and a slow loader cannot undo a `delete`.
 
 import * as check from "../check.js";
-import { failure, isOutage, TrivetError } from "../errors.js";
-import type { Versioned, WriteResponse } from "../generated/messages.js";
+import { failure, hasReason, isOutage, TrivetError } from "../errors.js";
+import { RuleService, type Versioned, type WriteResponse } from "../generated/messages.js";
 import { type LevelOptions, type Scope } from "../options.js";
 import { placeOf, type Store } from "../rows/store.js";
 import { Content, encodeValue, type Exact, type Value } from "../rows/values.js";
@@ -26,6 +26,8 @@ const CLAIMS_MAX = 8;
 /** A caller takes the result of the second load that it has waited for, since that began after the call. */
 const FLIGHTS_MAX = 2;
 const TOO_LARGE = ["VALUE_TOO_LARGE", "BATCH_TOO_LARGE"];
+/** The reasons with which a write shows that the leader of its key does not answer. */
+const UNANSWERED = ["NO_QUORUM", "NOT_READY", "DEADLINE_EXCEEDED", "RESULT_UNDETERMINED"];
 
 /** Fetches a value from its origin. `null` or `undefined` means that there is none. The signal fires at the timeout. */
 export type Loader<T> = (signal: AbortSignal) => Value<T> | null | undefined | PromiseLike<Value<T> | null | undefined>;
@@ -165,7 +167,7 @@ export class Load {
     for (let claims = 0; found;) {
       old = found.entry;
       if (isUsable(old)) return { entry: old, source: "cache", isShareable: false };
-      if (claims === CLAIMS_MAX) break;
+      if (claims === CLAIMS_MAX || this.isDown()) break;
       if (old.loadingUntil > wallClock() && now() - start < this.timeoutMs) {
         await sleep(pauses.next());
         found = await this.read(this.shared);
@@ -173,7 +175,11 @@ export class Load {
       }
       claims++;
       const ttlMs = Math.max(this.staleLeft(old), 0) + 2 * this.timeoutMs;
-      const response = await this.replace(found.version, { ...old, loadingUntil: wallClock() + this.timeoutMs }, ttlMs);
+      const claimed = { ...old, loadingUntil: wallClock() + this.timeoutMs };
+      const response = await this.replace(found.version, claimed, ttlMs).catch(async (error: unknown) => {
+        if (await this.isOverQuota(error)) return undefined;
+        throw error;
+      });
       claim = response?.applied ? response.version : undefined;
       found = response && !response.applied ? this.decode(response.observed?.current) : undefined;
     }
@@ -191,7 +197,10 @@ export class Load {
       const response = claim === undefined ? undefined : await this.keep(claim, entry);
       return { entry, source: "loader", isShareable: response?.applied !== false };
     } catch (error) {
-      const released = await this.release(claim, old);
+      // A quota accepts only deletions, and a claim that stays would make other clients wait.
+      const isOverQuota = await this.isOverQuota(error);
+      const released = await this.release(claim, isOverQuota ? NO_ENTRY : old);
+      if (isOverQuota) return { entry, source: "loader", isShareable: released?.applied !== false };
       if (!isTooLarge(error)) throw error;
       const key = JSON.stringify(this.key.toString());
       this.store.core.warn(
@@ -202,6 +211,27 @@ export class Load {
       );
       return { entry, source: "loader", isShareable: released?.applied !== false };
     }
+  }
+
+  /** Whether a claim would only wait for its timeout. */
+  private isDown(): boolean {
+    return [undefined, this.scope.level].some((level) => this.store.ladder.isDown(this.table, level));
+  }
+
+  /** Whether a quota explains the refusal of a write. Other rules refuse with the same reason. Warns once. */
+  private async isOverQuota(error: unknown): Promise<boolean> {
+    if (!hasReason(error, "REFUSED_BY_RULE")) return false;
+    const { core } = this.store;
+    // The refusal can arrive before the rules that the node pushes.
+    if (core.rules.exceededQuota(this.table) === undefined) {
+      const rules = await core.unary(this.shared, RuleService.List, {}, { effect: "read" }).catch(() => undefined);
+      if (rules) core.rules.learn(rules);
+    }
+
+    const quota = core.rules.exceededQuota(this.table);
+    if (quota === undefined) return false;
+    core.warnOnce(`the table ${this.table} is over the quota ${quota}, so each miss loads: delete rows, or raise it`);
+    return true;
   }
 
   private async callLoader(places: readonly string[]): Promise<Entry> {
@@ -243,7 +273,8 @@ export class Load {
   }
 
   private async read(scope: Scope): Promise<Found | undefined> {
-    const response = await this.store.get(scope, this.table, this.key, false).catch(unlessOutage);
+    // The loader is the fallback of this read.
+    const response = await this.store.get(scope, this.table, this.key, true).catch(unlessOutage);
     return response && this.decode(response.found);
   }
 
@@ -256,7 +287,13 @@ export class Load {
     const { key } = this;
     const condition = version === undefined ? { key, ifAbsent: true } : { key, ifVersion: version };
     const operation = entry ? { key, put: { value: encodeEntry(entry), ttlMs } } : { key, delete: true };
-    return this.store.write(this.shared, this.table, [condition], [operation]).catch(unlessOutage);
+    return this.store.write(this.shared, this.table, [condition], [operation]).catch((error: unknown) => {
+      // Reads that accept older answers may not notice the outage.
+      if (isOutage(error) && UNANSWERED.includes(error.reason) && !isTooLarge(error))
+        this.store.ladder.noteFailedWrite(this.shared, this.table, key);
+      unlessOutage(error);
+      return undefined;
+    });
   }
 }
 

@@ -5,11 +5,25 @@
 import { inspect } from "node:util";
 
 import * as check from "../check.js";
-import { failure, hasReason } from "../errors.js";
+import { failure, hasReason, isTemporary } from "../errors.js";
 import { type QueueReceiveResponse, QueueService } from "../generated/messages.js";
 import type { CallOptions, Scope } from "../options.js";
-import { Backoff, ignore, linked, Notifier, now, onAbort, pause, wallClock } from "../time.js";
+import {
+  Backoff,
+  clearInterval,
+  clearTimeout,
+  ignore,
+  linked,
+  Notifier,
+  now,
+  onAbort,
+  pause,
+  setInterval,
+  setTimeout,
+  wallClock,
+} from "../time.js";
 import type { Core } from "../transport/core.js";
+import { CHECK_EVERY_MS } from "../transport/doubts.js";
 import type { Link } from "../transport/link.js";
 import { responsesOf } from "../transport/stream.js";
 import { Job, TAKE_MAX } from "./job.js";
@@ -22,6 +36,10 @@ const CONCURRENCY_MAX = 4096;
 const TAKE_WAIT_MS = 1000;
 /** A node sends a response every few seconds. After this long without one, the worker tries another node. */
 const SILENCE_MS = 30_000;
+/** Interval at which a worker looks whether its stream has been without jobs for long. */
+const LOOK_EVERY_MS = 1000;
+/** When the client leaves a node, the worker waits this long for jobs that are on their way. */
+const LEAVE_MS_MAX = 5000;
 /** First and longest pause after a failure to get jobs. */
 const PAUSE_MS = [20, 1000] as const;
 /** With `untilEmpty`: the interval at which an idle worker counts the jobs. */
@@ -128,10 +146,25 @@ export class Worker<T> {
     stream.write({ queue: this.queue.name, leaseMs: this.leaseMs, credit: this.concurrency - this.running.size });
     this.grant = () => stream.write({ credit: 1 });
     // Jobs that are on their way still arrive after the end of the requests.
-    const removeListener = onAbort(stop, () => {
+    const end = (): void => {
       this.grant = ignore;
       stream.end();
+    };
+    const removeListener = onAbort(stop, end);
+
+    // A cut-off node reports no error, and may be slow to end the stream.
+    let canceller: NodeJS.Timeout | undefined;
+    let deliveredAt = now();
+    const checker = setInterval(() => {
+      if (now() - deliveredAt >= CHECK_EVERY_MS) link.check();
+    }, LOOK_EVERY_MS).unref();
+    const forget = link.onLeave(() => {
+      end();
+      canceller ??= setTimeout(() => {
+        stream.cancel();
+      }, LEAVE_MS_MAX).unref();
     });
+
     try {
       for await (const { jobs, queueMissing } of responsesOf<QueueReceiveResponse>(
         stream,
@@ -141,10 +174,20 @@ export class Worker<T> {
       )) {
         if (queueMissing) this.warnOnce(failure("UNKNOWN_TABLE", "it does not exist; the first job creates it"));
         else this.start(jobs.map((job) => this.core.rowJson.apply(new Job<T>(job))));
+        if (jobs.length > 0) deliveredAt = now();
       }
-      if (!stop.aborted) throw failure("NOT_READY", `${link.endpoint.address} has ended the stream`);
+      if (!stream.writableEnded) throw failure("NOT_READY", `${link.endpoint.address} has ended the stream`);
+    } catch (error) {
+      if (isTemporary(error)) {
+        if (canceller) return;
+        link.note(error);
+      }
+      throw error;
     } finally {
       this.grant = ignore;
+      clearInterval(checker);
+      clearTimeout(canceller);
+      forget();
       removeListener();
     }
   }

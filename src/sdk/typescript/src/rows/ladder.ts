@@ -1,7 +1,7 @@
 // The read ladder: reads that prefer an older state or a default value to an error.
 //
 // A read tries its level for half of its time, then any replica with an older state, then the near cache. While a table
-// fails at a level, only one read per second waits for it, and the others go to the next step at once.
+// fails at a level, or no node answers, reads go to the next step at once, and a probe waits for the end of the outage.
 
 import { failure, isOutage, type TrivetError } from "../errors.js";
 import {
@@ -16,15 +16,13 @@ import { levelOfAge, type Scope } from "../options.js";
 import { now } from "../time.js";
 import { type Core, deadlineOf } from "../transport/core.js";
 import { decode, EMPTY } from "../wire/codec.js";
+import { OUTAGE_REASONS, type Probe, Probes, TRY_EVERY_MS } from "./probes.js";
 import { bounded, checkBound } from "./source-age.js";
 
-/** While a table fails, one read in this time tries it again. */
-const TRY_EVERY_MS = 1000;
 /** The timeout of a read that waited for less than this says nothing about the table. */
 const WAITED_MS_MIN = 100;
 /** Maximum number of outages that are remembered. */
 const OUTAGES_MAX = 4096;
-const OUTAGE_REASONS = ["NO_QUORUM", "NOT_READY", "NOT_LEADER", "TOO_STALE"];
 
 /** A read that can be made at several levels. */
 export interface Read {
@@ -39,8 +37,21 @@ export interface Read {
 export class Ladder {
   /** When a read may try again, by table and level. */
   private readonly outages = new Map<string, number>();
+  private readonly probes: Probes;
 
-  constructor(private readonly core: Core) {}
+  constructor(private readonly core: Core) {
+    this.probes = new Probes(core, (need) => this.outages.delete(need));
+  }
+
+  /** Whether a read of a table at this level would only wait for its timeout. */
+  isDown(table: string, level: ReadLevelInit | undefined): boolean {
+    return this.probes.isDown(needOf(table, level));
+  }
+
+  /** Notes that a write of a key has found an outage. A probe reads the key until the leader answers. */
+  noteFailedWrite(scope: Scope, table: string, key: Buffer): void {
+    this.probes.begin(needOf(table, undefined), () => this.core.probe(scope, { get: { table, key } }, { table }));
+  }
 
   read(scope: Scope, table: string, read: Read): Promise<Answer> {
     const { level } = scope;
@@ -57,7 +68,7 @@ export class Ladder {
     level: ReadLevelInit | undefined,
     deadline: number | undefined,
   ): Promise<Answer> {
-    const spread = (level?.maxAgeMs ?? level?.any) !== undefined;
+    const spread = isSpread(level);
     const call = read.call(bounded(scope, level));
     const answer = await this.core.pipelined(scope, call, { effect: "read", table, spread, deadline });
     for (const header of read.headers(answer)) {
@@ -68,8 +79,18 @@ export class Ladder {
   }
 
   private async climb(scope: Scope, table: string, read: Read, olderMs: number | undefined): Promise<Answer> {
+    scope.signal?.throwIfAborted();
     const deadline = deadlineOf(scope);
     let last: TrivetError | undefined;
+    const probeAt = (level: ReadLevelInit | undefined): Probe => {
+      return () => this.core.probe(scope, read.call(level), { table, spread: isSpread(level) });
+    };
+    const mayTry = (level: ReadLevelInit | undefined): boolean => {
+      const need = needOf(table, level);
+      if (!this.probes.isDown(need)) return this.mayTry(need);
+      this.probes.offer(need, probeAt(level));
+      return false;
+    };
     const step = async (level: ReadLevelInit | undefined, until: number): Promise<Answer | undefined> => {
       const [need, start] = [needOf(table, level), now()];
       try {
@@ -79,13 +100,17 @@ export class Ladder {
       } catch (error) {
         if (!isOutage(error) || error.reason === "SOURCE_BEHIND") throw error;
         const isSlow = error.reason === "DEADLINE_EXCEEDED" && now() - start >= WAITED_MS_MIN;
-        if (isSlow || OUTAGE_REASONS.includes(error.reason)) this.postpone(need);
+        if (isSlow || OUTAGE_REASONS.includes(error.reason)) {
+          this.postpone(need);
+          // A version that the table lacks says nothing about other reads.
+          if ((level?.asOf ?? level?.atLeast) === undefined) this.probes.begin(need, probeAt(level));
+        }
         last = error;
         return undefined;
       }
     };
 
-    if (this.mayTry(needOf(table, scope.level))) {
+    if (mayTry(scope.level)) {
       // Only the node knows whether a rule with `fallback` concerns this call.
       const isRuled = olderMs !== undefined && this.core.rules.hasFallback;
       const level = isRuled ? { ...scope.level, orOlderMs: olderMs } : scope.level;
@@ -95,7 +120,7 @@ export class Ladder {
     if (olderMs !== undefined) {
       const level = levelOfAge(olderMs);
       const isLastStep = read.hasDefault !== true && read.copy?.(olderMs) === undefined;
-      let answer = this.mayTry(needOf(table, level)) || isLastStep ? await step(level, deadline) : undefined;
+      let answer = mayTry(level) || isLastStep ? await step(level, deadline) : undefined;
       const copy = answer ? undefined : read.copy?.(olderMs);
       if (copy) answer = { ...decode(decodeAnswer, EMPTY), get: copy };
       if (answer) {
@@ -119,6 +144,11 @@ export class Ladder {
     if (this.outages.size >= OUTAGES_MAX) this.outages.clear();
     this.outages.set(need, now() + TRY_EVERY_MS);
   }
+}
+
+/** Whether any replica can answer at this level. */
+function isSpread(level: ReadLevelInit | undefined): boolean {
+  return (level?.maxAgeMs ?? level?.any) !== undefined;
 }
 
 /** Reads that need the leader can fail while others succeed. Reads with nearly the same age need the same. */

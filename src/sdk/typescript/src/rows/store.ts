@@ -65,6 +65,12 @@ export class Store {
   get(scope: Scope, table: string, key: Buffer, hasDefault: boolean): Promise<GetResponse> {
     const maxAgeMs = scope.level?.maxAgeMs;
     if (this.near === undefined || maxAgeMs === undefined) return this.fetch(scope, table, key, hasDefault);
+
+    // A read with a fallback must not wait for another caller's read of the key.
+    if ((hasDefault || scope.orOlderMs !== undefined) && this.ladder.isDown(table, scope.level)) {
+      const copy = this.near.copy(placeOf(table, key), maxAgeMs, scope);
+      if (copy === undefined) return this.fetch(scope, table, key, hasDefault);
+    }
     return this.near.get(placeOf(table, key), maxAgeMs, scope, (narrowed) =>
       this.fetch(narrowed, table, key, hasDefault),
     );

@@ -5,7 +5,7 @@ import { isTemporary, required } from "../errors.js";
 import { type ChangesRequestInit, type ChangesResponse, KvService } from "../generated/messages.js";
 import type { CallOptions, Scope } from "../options.js";
 import { cursorBytes } from "../pages.js";
-import { abortable, Backoff, linked, now, pause } from "../time.js";
+import { abortable, Backoff, ignore, linked, now, pause } from "../time.js";
 import type { Link } from "../transport/link.js";
 import { responsesOf } from "../transport/stream.js";
 import { type Row, rowOrNull } from "./row.js";
@@ -17,6 +17,8 @@ import { keyText } from "./values.js";
 const PAGE_EVERY_MS = 1000;
 /** If a node sends nothing, or nothing recent, for this long, the watch tries another one. */
 const STUCK_MS = 10_000;
+/** An empty page of this age, or of none, suggests that its node is cut off from the others. */
+const AGE_MS_SUSPECT = 3000;
 /** First and longest pause before a new stream. */
 const PAUSE_MS = [20, 1000] as const;
 /** Begins a cursor that names a version, for the changes of the first page. */
@@ -133,15 +135,20 @@ export class Watch<T = unknown> implements AsyncIterable<Change<T>> {
     let warnAt = now() + STUCK_MS;
     try {
       while (!controller.signal.aborted) {
+        let forget = ignore;
         try {
           if (this.cursor === undefined) await abortable((this.starting ??= this.start()), controller.signal);
           link = await core.link(scope, { table: this.table }, link);
           const request = { ...this.request, ...positionOf(required(this.cursor, "cursor")), waitMs: PAGE_EVERY_MS };
           const stream = link.readable(KvService.Changes, request, core.headers(scope));
+          forget = link.onLeave(() => {
+            stream.cancel();
+          });
           let progressAt = now();
           for await (const response of responsesOf<ChangesResponse>(stream, link, STUCK_MS, controller.signal)) {
             pauses.reset();
             const page = this.advance(response);
+            if (response.changes.length === 0 && (page.ageMs ?? Infinity) > AGE_MS_SUSPECT) link.check();
             yield page;
             warnAt = now() + STUCK_MS;
             // The node may be cut off from the others.
@@ -150,11 +157,13 @@ export class Watch<T = unknown> implements AsyncIterable<Change<T>> {
           }
         } catch (error) {
           if (!isTemporary(error) && error !== controller.signal.reason && !core.closed.aborted) throw error;
+          if (isTemporary(error)) link?.note(error);
           if (isTemporary(error) && now() >= warnAt) {
             core.warn(new Error(`a watch of ${this.table} waits for the cluster: ${error.message}`, { cause: error }));
             warnAt = Infinity;
           }
         } finally {
+          forget();
           this.starting = undefined;
         }
         await pause(pauses.next(), controller.signal);

@@ -6,6 +6,11 @@ import { wallClock } from "../time.js";
 
 const ALL_USERS = 1000;
 
+/** The calls that a rule names. */
+interface Lists {
+  table?: string | string[];
+}
+
 /** The fields of a rule's JSON that the client uses. */
 interface Rule {
   on?: boolean;
@@ -13,6 +18,11 @@ interface Rule {
   until_ms?: number;
   share_per_mille?: number;
   fallback?: boolean;
+  observe?: boolean;
+  quota_bytes?: number;
+  used_bytes?: number;
+  match?: Lists;
+  except?: Lists;
   /** The state to which a switch returns at `until_ms`. */
   afterwards?: Pick<Rule, "on" | "off_until_ms" | "share_per_mille">;
 }
@@ -38,6 +48,16 @@ export class KnownRules {
     this.hasFallback = [...this.rules.values()].some((rule) => rule.fallback === true && rule.on !== false);
   }
 
+  /** The name of a quota that refuses further bytes in a table, if there is one. */
+  exceededQuota(table: string): string | undefined {
+    for (const [name, rule] of this.rules) {
+      const isFull = (rule.used_bytes ?? 0) > (rule.quota_bytes ?? Infinity);
+      if (!isFull || rule.observe === true || this.switch(name, undefined) !== true) continue;
+      if (names(rule.match, table) && !names(rule.except, table)) return name;
+    }
+    return undefined;
+  }
+
   /** Whether a rule is on for a user. `null` if there is no such rule, or if it has ended. */
   switch(name: string, user: string | undefined): boolean | null {
     const time = wallClock();
@@ -49,6 +69,12 @@ export class KnownRules {
       share >= ALL_USERS || (user !== undefined && (crc32(Buffer.from(`${name}\0${user}`)) >>> 8) % ALL_USERS < share)
     );
   }
+}
+
+function names(lists: Lists | undefined, table: string): boolean {
+  return [lists?.table ?? []]
+    .flat()
+    .some((pattern) => (pattern.endsWith("*") ? table.startsWith(pattern.slice(0, -1)) : table === pattern));
 }
 
 /** The cluster also ends a temporary state, but a little later, and not during an outage. */

@@ -21,6 +21,9 @@ export async function readSwitch(core: Core, scope: Scope, name: string): Promis
     rules.firstRequest ??= requestRules(core, { ...scope, signal: undefined });
     await within(scope.timeoutMs ?? TIMEOUT_MS, rules.firstRequest, scope.signal);
   }
+
+  // A cut-off node sends no new rules, and only other calls would reveal that.
+  core.nodes.checkQuiet();
   return rules.switch(name, scope.user);
 }
 

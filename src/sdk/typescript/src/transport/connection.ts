@@ -16,6 +16,9 @@ import {
   Metadata,
 } from "@grpc/grpc-js";
 
+import { clearTimeout, setTimeout } from "../time.js";
+import { EMPTY } from "../wire/codec.js";
+
 /** The address of a node. */
 export interface Endpoint {
   readonly address: string;
@@ -41,6 +44,14 @@ const CHANNEL_OPTIONS = {
   "grpc.enable_channelz": 0,
   "grpc.use_local_subchannel_pool": 1,
 };
+
+const HEALTH_PATH = "/grpc.health.v1.Health/Check";
+const HEALTH_TIMEOUT_MS = 3000;
+/** An encoded `HealthCheckResponse` with the status `SERVING` begins with these bytes. */
+const SERVING = Buffer.from([8, 1]);
+
+/** Passes an encoded message on. */
+export const asIs = (bytes: Buffer): Buffer => bytes;
 
 /** The options with which Node.js checks the certificate of a node. */
 export function tlsOptions(
@@ -95,6 +106,30 @@ export class Connection extends ChannelCredentials {
       });
       state = channel.getConnectivityState(false);
     }
+  }
+
+  /** Whether new calls can begin. After a GOAWAY, only the open streams continue. */
+  get acceptsCalls(): boolean {
+    return this.client.getChannel().getConnectivityState(false) === connectivityState.READY;
+  }
+
+  /** Calls `listener` once when the connection no longer accepts calls. */
+  onRefusing(listener: () => void): void {
+    this.client.getChannel().watchConnectivityState(connectivityState.READY, Infinity, listener);
+  }
+
+  /** Whether the node passes its health check. The call has no deadline, whose timer would keep the process alive. */
+  isReady(): Promise<boolean> {
+    if (!this.acceptsCalls) return Promise.resolve(false);
+    return new Promise((resolve) => {
+      const call = this.client.makeUnaryRequest(HEALTH_PATH, asIs, asIs, EMPTY, this.metadata(), (_, response) => {
+        clearTimeout(timer);
+        resolve(response?.subarray(0, SERVING.length).equals(SERVING) ?? false);
+      });
+      const timer = setTimeout(() => {
+        call.cancel();
+      }, HEALTH_TIMEOUT_MS).unref();
+    });
   }
 
   /** The metadata that every call needs. */

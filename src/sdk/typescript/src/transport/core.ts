@@ -57,6 +57,8 @@ export class Core {
   private readonly id = randomBytes(8).readBigUInt64LE();
   private sequence = 0;
   private lot = 0;
+  /** The link of the latest probe. The next one prefers another. */
+  private probed: Link | undefined;
   private readonly windows = new Map<string, Window>();
   private readonly warned = new Set<string>();
   private readonly budget = new Budget();
@@ -124,6 +126,21 @@ export class Core {
     const marginMs = marginOf(scope.timeoutMs ?? TIMEOUT_MS);
     const prepared = { body: encode(encodeCall, call), rank, writes, signal: scope.signal, marginMs };
     return this.run(scope, plan, undefined, (link, attemptMs, deadline) => link.send(prepared, attemptMs, deadline));
+  }
+
+  /** Makes one attempt of a read for which no caller waits. It does not keep the process alive. */
+  async probe(scope: Scope, call: CallInit, route: Route): Promise<Answer> {
+    const link = (this.probed = this.nodes.chooseNow(route, this.probed));
+    const [rank, ms] = [this.rankOf(scope), scope.timeoutMs ?? TIMEOUT_MS];
+    const body = encode(encodeCall, { ...call, rank, user: scope.user });
+    const prepared = { body, rank, writes: false, signal: undefined, marginMs: 0, isBackground: true };
+
+    try {
+      return await link.send(prepared, ms, now() + ms);
+    } catch (error) {
+      if (error instanceof TrivetError) link.note(error);
+      throw error;
+    }
   }
 
   /** Runs a unary call. */
@@ -217,6 +234,7 @@ export class Core {
         if (!(error instanceof TrivetError)) throw error;
         // The error comes from a callback. Here, the stack also shows the callers that wait.
         Error.captureStackTrace(error);
+        link?.note(error);
         attempts ??= new Attempts(plan.effect, start, deadline);
         const pause = attempts.judge(error, now());
         if (link && error.kind !== "back off" && error.kind !== "not found") this.nodes.doubt(link, plan);

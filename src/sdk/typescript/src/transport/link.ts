@@ -1,17 +1,22 @@
 // The state of one endpoint: its connection, its pipelined stream, and whether it answers.
 //
 // Calls go only to a link whose stream is open. So a failure to connect never makes a write undetermined.
+//
+// If its node seems cut off, the link tries a new connection. It changes to that only if the node behind it is ready,
+// because an unready node can still answer reads of older states.
 
 import { type ClientDuplexStream, type ClientReadableStream, type Metadata, type StatusObject } from "@grpc/grpc-js";
 
 import { failure, type TrivetError } from "../errors.js";
-import { type Answer, KvService, type PipelineResponse, type RuleSet } from "../generated/messages.js";
-import { abortable, Backoff, clearTimeout, ignore, now, onAbort, setTimeout, TIMER_MS_MAX } from "../time.js";
+import { type Answer, type RuleSet } from "../generated/messages.js";
+import { abortable, Backoff, clearTimeout, ignore, linked, now, onAbort, setTimeout, TIMER_MS_MAX } from "../time.js";
 import { decode, encode, type Method } from "../wire/codec.js";
-import { detailsOf, errorOfStatus } from "../wire/status.js";
-import { Connection, type Endpoint, type Identity } from "./connection.js";
+import { detailsOf, errorOfStatus, isUnready } from "../wire/status.js";
+import { asIs, Connection, type Endpoint, type Identity } from "./connection.js";
 import { explainHttpPort } from "./diagnose.js";
-import { Pipeline, type Pipelined } from "./pipeline.js";
+import { CHECK_EVERY_MS, Doubts } from "./doubts.js";
+import type { Pipelined } from "./pipeline.js";
+import { Session } from "./session.js";
 
 /** Longest wait for a connection and its stream. Calls use the other links meanwhile. */
 const CONNECT_MS = 3000;
@@ -33,13 +38,19 @@ export interface LinkEvents {
   rules(rules: RuleSet): void;
 }
 
-const asIs = (bytes: Buffer): Buffer => bytes;
-
 export class Link {
   /** Why the latest attempt to connect failed. Its kind is `invalid` if further attempts will fail too. */
   error: TrivetError | undefined;
-  private up: { connection: Connection; pipeline: Pipeline } | undefined;
-  private connecting: AbortController | undefined;
+  /** The latest `NOT_READY` with which the node has refused a stream, until it accepts one. */
+  refusal: TrivetError | undefined;
+  private up: Session | undefined;
+  /** The replaced sessions that still have calls. */
+  private readonly draining = new Set<Session>();
+  /** Each of these ends a stream, so that its owner opens another. */
+  private readonly leavers = new Set<() => void>();
+  private readonly doubts = new Doubts();
+  private readonly closing = new AbortController();
+  private isConnecting = false;
   private nextAttempt = 0;
   private readonly pauses = new Backoff(...RECONNECT_MS);
   private receivedAt = 0;
@@ -61,27 +72,56 @@ export class Link {
   }
 
   isSuspect(time: number): boolean {
-    return time < this.suspectUntil;
+    return time < this.suspectUntil || this.up?.isGoing === true;
   }
 
-  /** Connects in the background, unless the link is up or pauses after a failure. */
+  /** Connects in the background, unless the link has a connection for new calls or pauses after a failure. */
   connectIfDue(time: number): void {
-    if (this.up || this.connecting || time < this.nextAttempt) return;
-    const controller = (this.connecting = new AbortController());
-    const timer = setTimeout(() => {
-      controller.abort();
-    }, CONNECT_MS).unref();
-    void this.connect(controller.signal).then((error) => {
-      clearTimeout(timer);
-      [this.error, this.connecting, this.nextAttempt] = [error, undefined, now() + this.pauses.next()];
+    if ((this.up && !this.up.isGoing) || this.isConnecting || time < this.nextAttempt) return;
+    if (this.closing.signal.aborted) return;
+
+    this.isConnecting = true;
+    void this.connect(false).then((error) => {
+      [this.error, this.isConnecting, this.nextAttempt] = [error, false, now() + this.pauses.next()];
+      if (error === undefined || isUnready(error)) this.refusal = error;
       this.events.settled(this);
     });
   }
 
+  /** Looks for another node if the failure of an attempt suggests that this one is cut off or not ready. */
+  note(error: TrivetError): void {
+    if (this.doubts.note(error)) void this.search();
+  }
+
+  /** Asks in the background whether the node is ready. The streams of a cut-off node report no error. */
+  check(): void {
+    const session = this.up;
+    if (session === undefined || !this.doubts.tryCheck(now())) return;
+
+    void session.connection.isReady().then(async (isReady) => {
+      if (isReady || this.up !== session) return;
+      await this.search();
+      // If this endpoint leads to no ready node, another may.
+      if (this.up === session) this.endStreams();
+    });
+  }
+
+  /** Like `check`, unless the node has answered recently. */
+  checkIfQuiet(): void {
+    if (now() - this.receivedAt >= CHECK_EVERY_MS) this.check();
+  }
+
+  /** Calls `leave` when the owner of a stream should end it and open another. Returns a function that undoes this. */
+  onLeave(leave: () => void): () => void {
+    this.leavers.add(leave);
+    return () => this.leavers.delete(leave);
+  }
+
   close(): void {
-    this.nextAttempt = Infinity;
-    this.connecting?.abort();
-    this.drop("the client was closed");
+    this.closing.abort();
+    for (const session of [this.up, ...this.draining]) session?.close("the client was closed");
+    this.draining.clear();
+    this.up = undefined;
   }
 
   /** Makes one attempt of a call on the pipelined stream. */
@@ -95,10 +135,11 @@ export class Link {
     body: Buffer,
     call: { writes: boolean; ms: number; signal: AbortSignal | undefined; headers: (metadata: Metadata) => Metadata },
   ): Promise<Response> {
-    const { connection } = this.current();
-    const sentAt = now();
+    const session = this.forNewCall();
+    const [{ connection }, sentAt] = [session, now()];
     let removeListener = ignore;
     let timer: NodeJS.Timeout | undefined;
+    session.uses++;
     try {
       return await new Promise((resolve, reject) => {
         const metadata = call.headers(connection.metadata());
@@ -126,6 +167,7 @@ export class Link {
         });
       });
     } finally {
+      session.uses--;
       clearTimeout(timer);
       removeListener();
     }
@@ -137,7 +179,8 @@ export class Link {
     request: Request,
     headers: (metadata: Metadata) => Metadata,
   ): ClientReadableStream<Response> {
-    const { connection } = this.current();
+    const session = this.forNewCall();
+    const { connection } = session;
     const read = (bytes: Buffer): Response => decode(method.decode, bytes);
     const stream = connection.client.makeServerStreamRequest(
       method.path,
@@ -146,7 +189,7 @@ export class Link {
       encode(method.encode, request),
       headers(connection.metadata()),
     );
-    return stream.on("error", ignore);
+    return session.hold(stream);
   }
 
   /** Opens a stream of requests and responses. */
@@ -154,17 +197,23 @@ export class Link {
     method: Method<Request, Response>,
     headers: (metadata: Metadata) => Metadata,
   ): ClientDuplexStream<Request, Response> {
-    const { connection } = this.current();
+    const session = this.forNewCall();
+    const { connection } = session;
     const write = (request: Request): Buffer => encode(method.encode, request);
     const read = (bytes: Buffer): Response => decode(method.decode, bytes);
-    return connection.client
-      .makeBidiStreamRequest(method.path, write, read, headers(connection.metadata()))
-      .on("error", ignore);
+    const metadata = headers(connection.metadata());
+    return session.hold(connection.client.makeBidiStreamRequest(method.path, write, read, metadata));
   }
 
-  private current(): NonNullable<Link["up"]> {
+  private current(): Session {
     if (this.up) return this.up;
     throw failure("NOT_READY", `${this.endpoint.address} is no longer connected`);
+  }
+
+  private forNewCall(): Session {
+    const session = this.current();
+    if (session.connection.acceptsCalls) return session;
+    throw failure("NOT_READY", `${this.endpoint.address} accepts no further calls on its connection`);
   }
 
   private noteAlive(): void {
@@ -174,27 +223,54 @@ export class Link {
 
   private noteTimeout(sentAt: number): void {
     const time = now();
-    if (time - Math.max(sentAt, this.receivedAt) < SILENT_MS || this.isSuspect(time)) return;
+    if (time - Math.max(sentAt, this.receivedAt) < SILENT_MS || time < this.suspectUntil) return;
     this.suspectUntil = time + SUSPECT_MS;
     this.up?.pipeline.refuseWaiting(`${this.endpoint.address} does not answer`);
   }
 
-  private drop(why: string): void {
-    this.up?.pipeline.abandon(why);
-    this.up?.connection.close();
-    this.up = undefined;
+  private endStreams(): void {
+    for (const leave of [...this.leavers]) leave();
   }
 
-  /** Returns the error if the attempt fails. */
-  private async connect(signal: AbortSignal): Promise<TrivetError | undefined> {
+  /** Tries a new connection, unless the latest try is too recent. */
+  private async search(): Promise<void> {
+    if (this.up === undefined || this.isConnecting || !this.doubts.trySearch(now())) return;
+
+    this.isConnecting = true;
+    const error = await this.connect(true);
+    this.isConnecting = false;
+    this.doubts.endSearch(now(), error === undefined);
+    if (error === undefined) this.events.settled(this);
+  }
+
+  /** Opens a connection, which replaces the present one. Returns the error if the attempt fails. */
+  private async connect(mustBeReady: boolean): Promise<TrivetError | undefined> {
     const { address } = this.endpoint;
+    const { controller, detach } = linked(this.closing.signal);
+    const { signal } = controller;
+    const timer = setTimeout(() => {
+      controller.abort();
+    }, CONNECT_MS).unref();
+
     let connection: Connection | undefined;
     try {
       connection = await Connection.open(this.endpoint, this.identity, signal);
       await abortable(connection.handshake(), signal);
-      const refusal = await abortable(this.openStream(connection), signal);
-      if (refusal === undefined) return undefined;
+      if (mustBeReady && !(await abortable(connection.isReady(), signal))) {
+        connection.close();
+        return failure("NOT_READY", `${address} is not ready`);
+      }
+
+      const session = this.openSession(connection);
+      const refusal = await abortable(session.opened, signal);
+      signal.throwIfAborted();
+      if (refusal === undefined && !session.hasEnded) {
+        this.adopt(session);
+        return undefined;
+      }
+
       connection.close();
+      if (refusal === undefined) return failure("NOT_READY", `${address} has ended its stream`);
       return await this.explain(refusal, connection.error, signal);
     } catch (error) {
       connection?.close();
@@ -203,42 +279,51 @@ export class Link {
         "NOT_READY",
         signal.aborted ? `${address} does not answer` : `${address} accepts no connection (${cause})`,
       );
+    } finally {
+      clearTimeout(timer);
+      detach();
     }
   }
 
-  /** Opens the pipelined stream. Returns the status if the stream ends before the node has accepted it. */
-  private openStream(connection: Connection): Promise<StatusObject | undefined> {
-    const { address } = this.endpoint;
-    const read = (bytes: Buffer): PipelineResponse => decode(KvService.Pipeline.decode, bytes);
-    const stream = connection.client.makeBidiStreamRequest(KvService.Pipeline.path, asIs, read, connection.metadata());
-    const pipeline = new Pipeline(
-      address,
-      (message) => stream.write(message),
-      (sentAt) => {
+  private openSession(connection: Connection): Session {
+    return new Session(connection, this.endpoint.address, {
+      received: ({ rules }) => {
+        this.noteAlive();
+        if (rules) this.events.rules(rules);
+      },
+      timedOut: (sentAt) => {
         this.noteTimeout(sentAt);
       },
-    );
-    let openedAt = 0;
-    return new Promise((resolve) => {
-      stream.on("error", ignore);
-      stream.on("metadata", (metadata: Metadata) => {
-        if (!metadata.get("content-type")[0]?.toString().startsWith("application/grpc")) return;
-        [this.up, openedAt] = [{ connection, pipeline }, now()];
-        this.noteAlive();
-        resolve(undefined);
-      });
-      stream.on("data", (message: PipelineResponse) => {
-        this.noteAlive();
-        if (message.rules) this.events.rules(message.rules);
-        pipeline.deliver(message);
-      });
-      stream.on("status", (status: StatusObject) => {
-        resolve(status);
-        if (this.up?.connection !== connection) return;
-        if (now() - openedAt >= GOOD_STREAM_MS) this.pauses.reset();
-        this.drop(`${address} is no longer connected (${status.details})`);
-      });
+      ended: (session) => {
+        if (this.up !== session) return;
+        this.endStreams();
+        this.retire(session);
+        this.up = undefined;
+      },
     });
+  }
+
+  /** Sends all further calls through this session. */
+  private adopt(session: Session): void {
+    const old = this.up;
+    this.up = session;
+    this.noteAlive();
+    if (old) {
+      this.retire(old);
+      this.endStreams();
+    }
+
+    session.connection.onRefusing(() => {
+      if (this.up !== session) return;
+      session.isGoing = true;
+      this.connectIfDue(now());
+    });
+  }
+
+  private retire(session: Session): void {
+    if (now() - session.startedAt >= GOOD_STREAM_MS) this.pauses.reset();
+    this.draining.add(session);
+    session.drain(() => this.draining.delete(session));
   }
 
   private async explain(

@@ -32,6 +32,8 @@ export interface Route {
 }
 
 export class Nodes {
+  /** Whether a call has found no node, and none has answered since. */
+  areSilent = false;
   private readonly links: Link[];
   private readonly settled = new Notifier();
   private readonly linksById = new Map<number, Link>();
@@ -45,6 +47,7 @@ export class Nodes {
 
   constructor(endpoints: readonly Endpoint[], identity: Identity, rules: (rules: RuleSet) => void) {
     const settled = (link: Link): void => {
+      if (link.isUp) this.areSilent = false;
       this.settled.notify();
       if (link.isUp && endpoints.length > 1) void this.identify(link);
     };
@@ -67,6 +70,14 @@ export class Nodes {
     return suspect;
   }
 
+  /** Like `choose`, but fails as `connect` does at its deadline. */
+  chooseNow(route: Route, avoid: Link | undefined): Link {
+    const link = this.choose(route, avoid, now());
+    if (link) return link;
+    this.areSilent = true;
+    throw this.links.find(({ error }) => error?.kind === "invalid")?.error ?? this.unreachable();
+  }
+
   /** Waits until a link is up. Fails at the deadline, or at once if all endpoints refuse this client. */
   async connect(route: Route, deadline: number, closed: AbortSignal, signal: AbortSignal | undefined): Promise<Link> {
     for (;;) {
@@ -79,7 +90,10 @@ export class Nodes {
       const isLate = now() >= deadline;
       if (refusals[0] && (isLate || refusals.length === this.links.length))
         throw failure(refusals[0].reason, refusals[0].message);
-      if (isLate) throw this.unreachable();
+      if (isLate) {
+        this.areSilent = true;
+        throw this.unreachable();
+      }
       await this.settled.wait(Math.min(LOOK_EVERY_MS, deadline - now()), signal);
     }
   }
@@ -109,6 +123,11 @@ export class Nodes {
     if (this.links[this.home] === link) this.home = (this.home + 1) % this.links.length;
   }
 
+  /** Asks in the background whether the nodes that have not answered recently are ready. */
+  checkQuiet(): void {
+    for (const link of this.links) link.checkIfQuiet();
+  }
+
   close(): void {
     clearInterval(this.reconnector);
     for (const link of this.links) link.close();
@@ -126,7 +145,10 @@ export class Nodes {
   }
 
   private unreachable(): TrivetError {
-    const causes = this.links.map(({ error, endpoint }) => error?.message ?? `${endpoint.address} does not answer`);
+    const causes = this.links.map(({ error, refusal, endpoint }) => {
+      const cause = error?.message ?? `${endpoint.address} does not answer`;
+      return refusal && refusal !== error ? `${cause}, after the answer ${refusal.reason}: ${refusal.message}` : cause;
+    });
     return failure("NOT_READY", `no node can be reached: ${causes.join("; ")}. Start a node, or check the endpoints`);
   }
 

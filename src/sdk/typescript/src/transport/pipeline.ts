@@ -33,6 +33,8 @@ export interface Pipelined {
   readonly signal: AbortSignal | undefined;
   /** The call is not sent with less time than this. */
   readonly marginMs: number;
+  /** Whether no caller waits for the answer, so that the process may end before it. */
+  readonly isBackground?: boolean;
 }
 
 interface Attempt {
@@ -53,7 +55,7 @@ export class Pipeline {
   private waiting: Attempt[][] = [[], [], []];
   private waitingCount = 0;
   private flushing = false;
-  /** Keeps the process alive while calls are in progress. */
+  /** Keeps the process alive while callers wait for answers. */
   private sweeper: NodeJS.Timeout | undefined;
 
   constructor(
@@ -62,6 +64,11 @@ export class Pipeline {
     /** Called with the time at which an unanswered call was sent. */
     private readonly onTimeout: (sentAt: number) => void,
   ) {}
+
+  /** Whether no call is in progress or waiting. */
+  get isIdle(): boolean {
+    return this.sent.size === 0 && this.waitingCount === 0;
+  }
 
   send(call: Pipelined, attemptMs: number, deadline: number): Promise<Answer> {
     return new Promise((resolve, reject) => {
@@ -78,7 +85,8 @@ export class Pipeline {
       });
       this.waitingCount++;
       // Answers that arrived while the event loop was blocked are read before the immediate runs.
-      this.sweeper ??= setInterval(() => setImmediate(this.sweep), SWEEP_MS);
+      this.sweeper ??= setInterval(() => setImmediate(this.sweep), SWEEP_MS).unref();
+      if (call.isBackground !== true) this.sweeper.ref();
       this.flushSoon();
     });
   }
@@ -158,7 +166,9 @@ export class Pipeline {
 
   private readonly sweep = (): void => {
     const time = now();
+    let hasCallers = false;
     for (const [id, { call, until, sentAt, reject }] of this.sent) {
+      hasCallers ||= call.isBackground !== true;
       if (until > time) continue;
       this.sent.delete(id);
       this.onTimeout(sentAt);
@@ -174,6 +184,8 @@ export class Pipeline {
     } else if (this.sent.size === 0) {
       clearInterval(this.sweeper);
       this.sweeper = undefined;
+    } else if (!hasCallers) {
+      this.sweeper?.unref();
     }
   };
 }

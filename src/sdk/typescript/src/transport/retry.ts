@@ -5,6 +5,7 @@
 
 import { failure, type TrivetError } from "../errors.js";
 import { Backoff, jitter } from "../time.js";
+import { isUnready } from "../wire/status.js";
 
 /** Timeout of the first two attempts. It doubles after each further timeout. */
 export const ATTEMPT_MS = 1000;
@@ -76,6 +77,8 @@ export class Attempts {
   private mayHaveEffect = false;
   /** The latest error that names a cause, which a mere timeout does not. */
   private cause: TrivetError | undefined;
+  /** The latest answer of an unready node. It explains more than a later failure to connect. */
+  private outage: TrivetError | undefined;
 
   constructor(
     private readonly effect: Effect,
@@ -96,6 +99,7 @@ export class Attempts {
     this.count++;
     const isTimeout = error.reason === "DEADLINE_EXCEEDED" || error.kind === "undetermined";
     if (!isTimeout) this.cause = error;
+    if (isUnready(error)) this.outage = error;
     const isLagging =
       error.reason === "UNKNOWN_TABLE" && this.effect !== "once" && this.unknownTables++ < UNKNOWN_TABLE_RETRIES;
     if (["invalid", "not found", "internal"].includes(error.kind) && !isLagging) throw this.settle(error);
@@ -124,7 +128,9 @@ export class Attempts {
   /** The error of a call whose deadline allows no further attempt. */
   giveUp(last: TrivetError): TrivetError {
     const isUnknown = this.mayHaveEffect || last.kind === "undetermined";
-    const earlier = this.cause && this.cause !== last ? `; an earlier attempt failed with: ${this.cause.message}` : "";
+    const cause = this.outage && this.outage !== last ? this.outage : this.cause;
+    const earlier =
+      cause && cause !== last ? `; an earlier attempt failed with: ${cause.reason}: ${cause.message}` : "";
     const text = `${last.message}${earlier}${this.count > 1 ? ` (gave up after ${this.count} attempts)` : ""}`;
     if (isUnknown) return failure(this.effect === "read" ? "DEADLINE_EXCEEDED" : "RESULT_UNDETERMINED", text);
     return failure(last.reason, text, last.retryAfterMs, last.kind);

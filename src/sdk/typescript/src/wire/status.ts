@@ -22,6 +22,19 @@ const KINDS_BY_CODE = new Map<number, ErrorKind>([
   [Code.RESOURCE_EXHAUSTED, "back off"],
 ]);
 
+/** The errors with which a node has said that it is starting, stopping or cut off. */
+const unready = new WeakSet<TrivetError>();
+
+/** Whether a node has answered that it cannot serve calls. The client's own `NOT_READY` does not count. */
+export function isUnready(error: TrivetError): boolean {
+  return unready.has(error);
+}
+
+function answered(error: TrivetError): TrivetError {
+  if (error.reason === "NO_QUORUM" || error.reason === "NOT_READY") unready.add(error);
+  return error;
+}
+
 /** The kind of a reason from a later release. A write counts as refused only if the code proves it. */
 function kindOfCode(code: number, writes: boolean): ErrorKind {
   if (REFUSALS.includes(code)) return "invalid";
@@ -30,7 +43,7 @@ function kindOfCode(code: number, writes: boolean): ErrorKind {
 
 /** The error of a pipelined call. */
 export function errorOfFailure(failed: Failure, writes: boolean): TrivetError {
-  return failure(failed.reason, failed.message, failed.retryAfterMs, kindOfCode(failed.code, writes));
+  return answered(failure(failed.reason, failed.message, failed.retryAfterMs, kindOfCode(failed.code, writes)));
 }
 
 /** The error of a call that was sent and got no answer from Trivet. */
@@ -48,7 +61,7 @@ export function errorOfStatus(status: StatusObject, address: string, writes: boo
       status.code === Code.UNIMPLEMENTED
         ? `${address} runs an older release that lacks this call: upgrade it`
         : status.details;
-    return failure(reason, text, retryAfterMs, kindOfCode(status.code, writes));
+    return answered(failure(reason, text, retryAfterMs, kindOfCode(status.code, writes)));
   }
   if (status.code === Code.DEADLINE_EXCEEDED)
     return unanswered("DEADLINE_EXCEEDED", `${address} did not answer in time`, writes);
