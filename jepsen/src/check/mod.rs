@@ -12,6 +12,7 @@ pub mod bank;
 pub mod catalog;
 pub mod changes;
 pub mod counter;
+pub mod denials;
 pub mod mirror;
 pub mod names;
 pub mod orders;

@@ -2,7 +2,7 @@
  * clock. The harness and the node both map a small file: the harness writes its settings there, and the library its
  * counters. `shim.rs` has the same layout.
  *
- * The library affects only regular files with a descriptor above 2, so the node's log and its sockets are left alone.
+ * The faults of disks affect only regular files with a descriptor above 2. The node's log has a fault of its own.
  * It shifts only the time of day, never the monotonic clock that timers use. The memory allocator reads the clock while
  * it starts, so the clock functions must neither allocate nor look up symbols: they call the kernel directly. */
 #define _GNU_SOURCE
@@ -25,6 +25,9 @@
 
 #define SECOND 1000000000LL
 #define PATH_BYTES 512
+#define LOG_BLOCKED 1
+#define LOG_HAS_BLOCKED 2
+#define LOG_POLL_US 10000
 
 struct control {
   _Atomic uint32_t syncs_to_fail;  /* this many syncs still fail with EIO */
@@ -35,7 +38,7 @@ struct control {
   _Atomic uint32_t writes_failed;  /* counter */
   _Atomic int64_t clock_offset_ns; /* added to the time of day */
   _Atomic uint32_t clock_reads;    /* counter: reads of the time of day while the offset is not 0 */
-  uint32_t padding;
+  _Atomic uint32_t log_state;      /* 0, or LOG_BLOCKED, which becomes LOG_HAS_BLOCKED with the first write */
   char failing_paths[PATH_BYTES];  /* a shell pattern for the files whose syncs may fail; empty for all files */
   char failed_path[PATH_BYTES];    /* the file of the last failed sync */
 };
@@ -89,7 +92,16 @@ static int sync_fails(int fd) {
   return 0;
 }
 
+/* Lets a write to the log wait like one to a full pipe. */
+static void wait_for_log(int fd) {
+  if (!control || fd != STDERR_FILENO) return;
+  uint32_t blocked = LOG_BLOCKED;
+  atomic_compare_exchange_strong(&control->log_state, &blocked, LOG_HAS_BLOCKED);
+  while (control->log_state) usleep(LOG_POLL_US);
+}
+
 static int write_fails(int fd) {
+  wait_for_log(fd);
   uint32_t reason = control ? control->write_errno : 0;
   if (!reason || !concerned(fd)) return 0;
   atomic_fetch_add(&control->writes_failed, 1);

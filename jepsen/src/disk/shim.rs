@@ -24,10 +24,13 @@ enum Place {
     WritesFailed,
 }
 
-/// Offsets of the next two numbers in the file. The clock offset has eight bytes. The number of clock reads has four,
-/// like each of the first six numbers.
+/// Offsets of the next three numbers in the file. The clock offset has eight bytes. The others have four, like each of
+/// the first six numbers.
 const CLOCK_OFFSET: u64 = 24;
 const CLOCK_READS: u64 = 32;
+const LOG_STATE: u64 = 36;
+/// The state of the log once a write has had to wait.
+const LOG_HAS_BLOCKED: u32 = 2;
 /// The file ends with two texts of this size: a pattern for the files whose syncs may fail, which the harness leaves
 /// empty, and the path of the last failed sync.
 const PATH_BYTES: usize = 512;
@@ -120,13 +123,25 @@ impl Shim {
         Ok(u32::from_ne_bytes(bytes))
     }
 
-    /// Ends all injected errors and delays of the disk. The clock stays shifted, because another fault may have shifted
+    /// Sets whether writes to the node's log wait, as if its reader had stopped.
+    pub fn block_log(&self, is_blocked: bool) -> Result<()> {
+        self.file.write_all_at(&u32::from(is_blocked).to_ne_bytes(), LOG_STATE).context("cannot write the shim's file")
+    }
+
+    /// Whether a write waits for the blocked log.
+    pub fn log_has_blocked(&self) -> Result<bool> {
+        let mut bytes = [0; 4];
+        self.file.read_exact_at(&mut bytes, LOG_STATE).context("cannot read the shim's file")?;
+        Ok(u32::from_ne_bytes(bytes) == LOG_HAS_BLOCKED)
+    }
+
+    /// Ends all injected errors and delays of the disk and the log. The clock stays shifted, because another fault may have shifted
     /// it.
     pub fn end_disk_faults(&self) -> Result<()> {
         for place in [Place::SyncsToFail, Place::SyncDelayMs, Place::WriteErrno] {
             self.set(place, 0)?;
         }
-        Ok(())
+        self.block_log(false)
     }
 
     /// Reads the counters of the shim.

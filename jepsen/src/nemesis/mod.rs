@@ -14,6 +14,7 @@ mod clock;
 mod damage;
 mod disk;
 mod flood;
+mod half;
 mod kill;
 mod membership;
 mod one_way;
@@ -144,6 +145,7 @@ pub fn all() -> Vec<Arc<dyn Nemesis>> {
     all.push(Arc::new(split::Split));
     all.push(Arc::new(storm::Storm));
     all.push(Arc::new(flood::Flood));
+    all.extend(half::all());
     all
 }
 

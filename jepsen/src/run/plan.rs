@@ -27,7 +27,7 @@ pub(super) const MIRROR_NEMESES: [&str; 3] = ["kill", "pause", "partition"];
 const TLS_EVERY: usize = 3;
 
 /// The short plan, with every family of nemeses.
-const SHORT: [&str; 8] = [
+const SHORT: [&str; 9] = [
     "kill,partition,packets",
     "pause,one-way",
     "power,flood",
@@ -36,10 +36,11 @@ const SHORT: [&str; 8] = [
     "damage,wipe",
     "rolling,split",
     "membership,partition",
+    "half",
 ];
 
 /// The long plan: every family alone, then the pairs that find the most bugs in other systems.
-const LONG: [&str; 27] = [
+const LONG: [&str; 28] = [
     "kill",
     "kill-all",
     "pause",
@@ -58,6 +59,7 @@ const LONG: [&str; 27] = [
     "membership",
     "storm",
     "flood",
+    "half",
     "kill,partition",
     "power,kill",
     "one-way,pause",

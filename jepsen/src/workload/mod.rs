@@ -18,6 +18,7 @@ mod bank;
 mod catalog;
 mod changes;
 mod counter;
+mod denials;
 mod follower;
 pub(crate) mod mirror;
 mod past;
@@ -172,5 +173,6 @@ pub fn all() -> Vec<Box<dyn Workload>> {
         Box::new(views::Views),
         Box::new(catalog::Catalog),
         Box::new(queue::Jobs),
+        Box::new(denials::Denials),
     ]
 }
