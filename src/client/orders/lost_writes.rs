@@ -2,6 +2,8 @@
 //!
 //! The last document of an order has its whole history. All rows of a transaction have one version. So a write of a
 //! stock, a balance or a job belongs to an order if it has the version of that order's checkout or cancellation.
+//!
+//! A cancellation by a timeout is left out. The old primary may have run it while the new one took the payment.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,21 +14,23 @@ use trivet_base::text;
 use trivet_base::types::{Row, Timestamp, Versioned};
 
 use super::create::Reservation;
-use super::document::{self, Order};
+use super::document::{self, Order, Step};
 use super::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, PRODUCT_STOCK, TIMEOUTS, TIMEOUTS_TABLE, USER_BALANCES};
-use super::{Status, keys};
+use super::{Status, keys, returns};
 use crate::queue::{self, Job, State, queue_of_table};
 
 /// The tables whose rows a replay writes.
 const REPLAYED_TABLES: [&str; 6] = [ORDERS, ORDER_KEYS, ORDERS_ARCHIVE, PRODUCT_STOCK, USER_BALANCES, TIMEOUTS_TABLE];
 /// The tables of counters.
-const COUNTER_TABLES: [&str; 2] = [PRODUCT_STOCK, USER_BALANCES];
+pub const COUNTER_TABLES: [&str; 2] = [PRODUCT_STOCK, USER_BALANCES];
 
 /// Collects lost writes. It keeps the last state of each order and job in memory, and every write of a counter.
 #[derive(Default)]
 pub struct LostWrites {
     /// The last document of each order, by its id.
     documents: BTreeMap<Bytes, Versioned>,
+    /// The last document of each order that had not been paid or cancelled yet.
+    unpaid: BTreeMap<Bytes, Versioned>,
     /// The documents of the orders that were archived.
     archived: BTreeMap<Bytes, Versioned>,
     /// The orders whose last write is a deletion.
@@ -38,6 +42,8 @@ pub struct LostWrites {
     /// The jobs by key and queue, each with the version of its first write.
     jobs: BTreeMap<String, BTreeMap<String, (Timestamp, Job)>>,
     counters: Vec<(&'static str, Row)>,
+    /// The values of the counters before their first lost write.
+    counters_at_cut: BTreeMap<(&'static str, Bytes), String>,
     unreplayed: BTreeSet<String>,
     other_tables: BTreeSet<String>,
 }
@@ -91,6 +97,13 @@ impl LostWrites {
         }
     }
 
+    /// Adds the value that a stock or a balance had before its first lost write.
+    pub fn add_counter_at_cut(&mut self, table: &str, key: Bytes, value: String) {
+        if let Some(counters) = COUNTER_TABLES.into_iter().find(|known| *known == table) {
+            self.counters_at_cut.insert((counters, key), value);
+        }
+    }
+
     /// Adds the loss of a change of a table or view itself, such as `truncated`.
     pub fn add_table_change(&mut self, table: &str, change: &str) {
         if REPLAYED_TABLES.contains(&table) {
@@ -118,6 +131,11 @@ impl LostWrites {
             (true, None) => drop(self.settled.insert(key, version)),
             (false, None) => drop(self.deleted.insert(key)),
             (false, Some(stored)) => {
+                let order = document::decode::<Order>(ORDERS, &stored.value);
+                if order.is_ok_and(|order| order.status == Status::AwaitingPayment) {
+                    self.unpaid.insert(key.clone(), stored.clone());
+                }
+
                 self.deleted.remove(&key);
                 self.documents.insert(key, stored);
             }
@@ -168,7 +186,10 @@ impl LostWrites {
         let mut explained = BTreeSet::new();
         for (id, stored) in std::mem::take(&mut self.documents) {
             match document::decode::<Order>(ORDERS, &stored.value) {
-                Ok(order) if id == order.order_id => orders.push(self.assemble(order, stored, &mut explained)),
+                Ok(order) if id == order.order_id => {
+                    let lost = self.assemble(order, stored, &mut explained);
+                    orders.extend(self.before_timeout(lost));
+                }
                 _ => drop(self.unreplayed.insert(format!("the row {} of {ORDERS} is no order", text::show(&id)))),
             }
         }
@@ -181,8 +202,25 @@ impl LostWrites {
         self.other_tables.extend(open_jobs.map(|(name, _)| queue::table_of_queue(name)));
 
         let mut unreplayed = Vec::from_iter(self.unreplayed);
-        unreplayed.extend(foreign_counter_writes(&self.counters, &explained));
+        unreplayed.extend(foreign_counter_writes(&self.counters, self.counters_at_cut, &explained));
         SortedLosses { orders, unreplayed, other_tables: self.other_tables }
+    }
+
+    /// The last state of an order before a timeout has cancelled it. `None` if that is its state at the cut.
+    fn before_timeout(&mut self, lost: LostOrder) -> Option<LostOrder> {
+        let is_timeout = |step: &Step| step.to == Status::Cancelled && step.who == returns::WHO;
+        if !lost.order.trace.last().is_some_and(is_timeout) {
+            return Some(lost);
+        }
+
+        match self.unpaid.remove(lost.order.order_id.as_bytes()) {
+            Some(document) => {
+                let order = document::decode(ORDERS, &document.value).expect("the document was decoded before");
+                Some(LostOrder { order, document, ..lost })
+            }
+            // Without the history, the file has only the last state of a new order.
+            None => lost.reservation.is_some().then_some(lost),
+        }
     }
 
     /// Collects the rows of an order, and adds the writes of counters that it has caused to `explained`.
@@ -190,7 +228,7 @@ impl LostWrites {
         let is_own = |row: &Versioned| {
             document::decode::<Reservation>(ORDER_KEYS, &row.value).is_ok_and(|it| it.order_id == order.order_id)
         };
-        let reservation = self.reservations.remove(&keys::reservation(&order.business_key)).filter(is_own);
+        let reservation = self.reservations.get(&keys::reservation(&order.business_key)).cloned().filter(is_own);
         let created = reservation.as_ref().map(|row| row.timestamp);
         let settled = self.settled.get(&keys::taken(&order.order_id)).copied();
 
@@ -225,12 +263,15 @@ fn is_open(job: &Job) -> bool {
 }
 
 /// A sentence for each write of a counter that no order has caused, such as a delivery or a deposit.
-fn foreign_counter_writes(writes: &[(&'static str, Row)], explained: &BTreeSet<CounterWrite>) -> Vec<String> {
-    let mut last: BTreeMap<(&str, &Bytes), String> = BTreeMap::new();
+fn foreign_counter_writes(
+    writes: &[(&'static str, Row)],
+    mut last: BTreeMap<(&'static str, Bytes), String>,
+    explained: &BTreeSet<CounterWrite>,
+) -> Vec<String> {
     let mut sentences = Vec::new();
     for (table, row) in writes {
         let value = row.value.as_ref().map_or("nothing".to_owned(), |value| text::show(value));
-        let before = last.insert((*table, &row.key), value.clone());
+        let before = last.insert((*table, row.key.clone()), value.clone());
         if explained.contains(&(*table, row.key.clone(), row.timestamp)) {
             continue;
         }

@@ -82,7 +82,7 @@ pub use flaws::PLAUSIBLE_TIMES_MS;
 pub use former_names::*;
 pub use import::{CheckedImport, IMPORT_DOCUMENTS_MAX, ImportOutcome, Imported};
 pub use keys::{ID_BYTES_MAX, NAME_BYTES_MAX, NOTE_BYTES_MAX, SETTING_KEYS, key_for, new_request_id};
-pub use lost_writes::{LostOrder, LostWrites, SortedLosses};
+pub use lost_writes::{COUNTER_TABLES, LostOrder, LostWrites, SortedLosses};
 pub use own_fields::{CREDIT_FIELD, ITEM_FIELDS_BYTES_MAX, OWN_FIELDS_BYTES_MAX, OwnFields};
 pub use read::{
     Found, ListParams, Listed, ListedOrder, PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, Product, ReadParams, UserStats,

@@ -25,7 +25,7 @@ use super::{Amount, Orders, Status, TimeoutHold, TransitionParams, checkout_hint
 use crate::queue::{Job, Queue, TAKE_MAX, Take};
 
 /// The name of the timeout in traces.
-const WHO: &str = "timeout";
+pub(super) const WHO: &str = "timeout";
 
 /// The nodes take over no timeouts that are overdue for longer. The shop may have served their orders since.
 const OVERDUE_MAX: Duration = Duration::from_secs(10 * 60);

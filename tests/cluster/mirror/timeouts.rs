@@ -117,6 +117,26 @@ async fn a_promotion_holds_the_timeouts_and_a_replay_brings_back_payments_and_st
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice mirror"]
+async fn a_replay_shows_the_amount_of_a_lost_delivery() {
+    let mut pair = Pair::of(1).await;
+    open_shop(&pair.east);
+    pair.east.run("put product_stock tea 7").ok();
+    pair.mirror();
+    let Pair { east, west } = &mut pair;
+    west.catch_up();
+    west.kill_runner();
+
+    east.run("incr product_stock tea 20").ok();
+    west.run("mirror promote --accept-loss").ok();
+    east.write("peer.toml", &west.connection());
+    east.run("mirror rejoin --save lost.jsonl --connections peer.toml").ok();
+
+    west.write("lost.jsonl", &east.read("lost.jsonl"));
+    west.fails("order import lost.jsonl --replay", 6, "product_stock tea went from 7 to 27 without an order");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn restores_and_rollbacks_hold_the_timeouts_of_the_orders_that_they_bring_back() {
     let shop = &Region::new("shop", Cluster::unstarted(1)).await;
     open_shop(shop);

@@ -219,3 +219,29 @@ async fn a_dry_run_counts_the_stock_of_earlier_orders_and_a_paid_order_comes_fir
     assert_eq!(new.orders.expire(Duration::ZERO).await, Ok(vec![(ids[0].clone(), Expired::Cancelled)]));
     assert_eq!(new.counts()[0], 2);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_timeout_that_the_old_primary_has_run_cancels_no_order() {
+    let old = Store::shop([5, 0, 90_000]).await;
+    let paid_here = buy(&old, "paid here", &[("a", 1)]).await.expect("in stock");
+    let unpaid = buy(&old, "unpaid", &[("a", 1)]).await.expect("in stock");
+    let mut promotion = Promotion::of(old).await;
+    promotion.old.pass_ms(31 * 60_000);
+    let late = buy(&promotion.old, "late", &[("a", 1)]).await.expect("in stock");
+    promotion.lose().await;
+    for count in [2, 1] {
+        assert_eq!(promotion.old.orders.expire(Duration::ZERO).await.expect("expired").len(), count);
+        promotion.lose().await;
+        promotion.old.pass_ms(31 * 60_000);
+    }
+
+    let losses = promotion.losses();
+    let new = &promotion.new;
+    new.transition(&step(&paid_here, Status::Paid, "pay")).await.expect("paid");
+    assert_eq!(replay(new, &losses, false).await, Ok(vec![Replayed::Created]));
+
+    let status = |id: &str| new.direct(|tables| tables.order(id)).expect("an order").status;
+    assert_eq!([status(&unpaid), status(&late)], [Status::AwaitingPayment; 2]);
+    assert_eq!(TimeoutHold::new(&new.orders).expect("a queue").unpaid().await, Ok(vec![late]));
+    assert_eq!(new.counts()[0], 2);
+}

@@ -67,6 +67,17 @@ impl DraftFile {
         self.out.write_all(&line).map_err(|error| failed(&self.path, &error))
     }
 
+    /// Like [`DraftFile::row`], with the value that the key had before.
+    pub fn row_after(&mut self, table: &str, row: Row, before: &str) -> Result<()> {
+        let mut json = Vec::new();
+        Record::Row(row).write_json(table, &mut json);
+        let mut line: Value = serde_json::from_slice(&json).expect("a record is JSON");
+        line["before"] = before.into();
+
+        self.saved.rows += 1;
+        self.line(&line)
+    }
+
     /// Appends the totals, and makes the file durable under its name.
     pub fn finish(mut self) -> Result<Saved> {
         let mut last = json!(self.saved);

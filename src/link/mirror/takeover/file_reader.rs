@@ -24,6 +24,8 @@ struct SavedLine {
     value: Option<String>,
     value_base64: Option<String>,
     expires_ms: Option<u64>,
+    /// In the first write of a stock or a balance: its value at the cut.
+    before: Option<String>,
     /// In the last line: the number of puts and deletions.
     rows: Option<u64>,
 }
@@ -62,7 +64,11 @@ pub fn read_losses(path: &Path) -> Result<SortedLosses> {
 
         match line.kind.as_str() {
             "put" | "delete" => {
-                lost.add(&line.table, line.row().ok_or_else(invalid)?);
+                let row = line.row().ok_or_else(invalid)?;
+                if let Some(before) = line.before {
+                    lost.add_counter_at_cut(&line.table, row.key.clone(), before);
+                }
+                lost.add(&line.table, row);
                 rows += 1;
             }
             "begin" | "absent" => {}

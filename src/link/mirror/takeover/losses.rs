@@ -5,14 +5,18 @@
 //! it has written a key since the cut, nothing shows whether this cluster has deleted that key or never had it. Such a
 //! key is saved as `absent`.
 
+use std::collections::BTreeSet;
+
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use futures::TryStreamExt;
 use serde_json::{Value, json};
 use trivet_base::keyspace::Layout;
-use trivet_base::types::{CutSchema, Error, MirrorCut, Result, Row, TableDescriptor, TableId, Timestamp};
+use trivet_base::text;
+use trivet_base::types::{CutSchema, Error, MirrorCut, ReadLevel, Result, Row, TableDescriptor, TableId, Timestamp};
 use trivet_client::Client;
 use trivet_client::bulk::is_history_gone;
+use trivet_client::orders::COUNTER_TABLES;
 
 use super::file::DraftFile;
 use crate::mirror::compare::{Mismatch, compare};
@@ -70,9 +74,21 @@ impl Losses<'_> {
     }
 
     async fn save_versions(&mut self, side: &TableSnapshot, after: Timestamp) -> Result<()> {
+        let name = side.table.name.as_str();
+        let mut counters = BTreeSet::new();
         let mut pages = side.changes(after);
+
         while let Some(rows) = pages.try_next().await? {
-            rows.into_iter().try_for_each(|row| self.file.row(&side.table.name, row))?;
+            for row in rows {
+                // Without the earlier value, nothing would show the amount of a lost delivery.
+                if COUNTER_TABLES.contains(&name) && counters.insert(row.key.clone()) {
+                    let earlier = side.client.table(name).get_with(row.key.clone(), ReadLevel::AsOf(after)).await?.body;
+                    let before = earlier.map_or("0".to_owned(), |stored| text::show(&stored.value));
+                    self.file.row_after(name, row, &before)?;
+                } else {
+                    self.file.row(name, row)?;
+                }
+            }
         }
         Ok(())
     }
