@@ -11,6 +11,8 @@ const ORDERS: &str = "orders";
 const ORDERS_ARCHIVE: &str = "orders_archive";
 /// The value of the row that takes the place of an archived order for an hour.
 const FENCE_VALUE: &[u8] = b"{}";
+/// The row of a queue that records the hold of its jobs after a recovery.
+const RECOVERED: &[u8] = b"recovered";
 /// A stored version has at most about this many bytes besides its key and value.
 const VERSION_BYTES: usize = 50;
 
@@ -117,7 +119,7 @@ impl WriteParts<'_> {
         }
     }
 
-    /// Whether an operation belongs to a step of an existing job, or moves the position of a lane.
+    /// Whether an operation belongs to a step of an existing job, or to the bookkeeping of its queue.
     fn continues_job(&self, table: &str, operation: &Operation) -> bool {
         if !table.starts_with(QUEUE_TABLE_PREFIX) || !matches!(operation.action, Action::Put { .. }) {
             return false;
@@ -125,7 +127,7 @@ impl WriteParts<'_> {
 
         let changes_row = self.conditions_on(table).any(|condition| matches!(condition.test, Test::Version(_)));
         let adds_job = self.conditions_on(table).any(|it| it.test == Test::Absent && it.key.starts_with(b"job/"));
-        (changes_row && !adds_job) || is_position_of_lane(&operation.key)
+        (changes_row && !adds_job) || is_position_of_lane(&operation.key) || operation.key == RECOVERED
     }
 }
 
@@ -190,8 +192,11 @@ mod tests {
         let returning = write().when(ORDERS, "{o}/taken", EXISTS).then(ORDERS, "{o}/taken", Action::Delete);
         let step = write().when("queue.q", "job/{0}a", EXISTS).then("queue.q", "job/{0}a", put());
         assert_eq!(growth("quota", payment.clone()), Growth::BegunWork { bytes: 56 });
-        for begun in [returning.clone().then("stock", "tea", add()), step.clone().then("queue.q", "due/{0}1/a", put())]
-        {
+        for begun in [
+            returning.clone().then("stock", "tea", add()),
+            step.clone().then("queue.q", "due/{0}1/a", put()),
+            write().then("queue.q", "recovered", put()),
+        ] {
             assert!(matches!(growth("quota", begun.clone()), Growth::BegunWork { .. }), "{begun:?}");
         }
 
