@@ -34,6 +34,8 @@ pub(crate) struct Vitals {
     sync_time: Option<Duration>,
     /// The members that do not answer the node, and those that have lost their majority, which no transfer can help.
     unreached: BTreeSet<NodeId>,
+    /// Whether the node has loaded its catalog. Before that, it misses no member.
+    knows_members: bool,
     gives_way: bool,
     accepts_leaderships: bool,
 }
@@ -138,6 +140,7 @@ impl Fitness {
             node: self.member.id(),
             sync_time: self.writer.sync_time(now),
             unreached: directory.nodes().map(|row| row.id).filter(is_unreached).collect(),
+            knows_members: self.member.has_loaded_catalog(),
             gives_way: self.diagnosis.load().gives_way(),
             accepts_leaderships: self.accepts_leaderships(),
         }
@@ -207,7 +210,7 @@ fn is_disk_slow(member: &Member, own: &Vitals, others: &[Vitals]) -> bool {
 
 /// The nodes that do not answer this one, each with a node that they do answer.
 fn broken_links(member: &Member, own: &Vitals, others: &[Vitals]) -> Vec<(NodeId, NodeId)> {
-    let witness = |node: NodeId| others.iter().find(|other| !other.unreached.contains(&node));
+    let witness = |node: NodeId| others.iter().find(|other| other.knows_members && !other.unreached.contains(&node));
     let silent = own.unreached.iter().filter(|&&node| !member.is_alive(node));
     silent.filter_map(|&node| Some((node, witness(node)?.node))).collect()
 }

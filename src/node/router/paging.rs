@@ -7,6 +7,7 @@
 
 use std::collections::VecDeque;
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use trivet_base::catalog::TableEntry;
@@ -25,10 +26,18 @@ use super::routing::{Context, RoutePolicy, Routed, copies_may_answer};
 use super::selection::PageSelection;
 use super::source_age::learn_source_age;
 
+/// A replica on a slow disk seldom lags by more than this.
+const SLOW_REPLICA_LAG: Duration = Duration::from_secs(2);
+
 impl Router {
     /// Like [`copies_may_answer`]. But a replica on a slow disk lags, so the leader gets the reads that would wait for it.
     pub(super) fn copies_may_answer(&self, level: ReadLevel, any_replica: bool) -> bool {
-        copies_may_answer(level, any_replica) && (level == ReadLevel::Any || !self.fitness.disk_is_slow())
+        let would_wait = match level {
+            ReadLevel::Linearizable | ReadLevel::AtLeast(_) => true,
+            ReadLevel::MaxAge(age) => age < SLOW_REPLICA_LAG,
+            ReadLevel::Any | ReadLevel::AsOf(_) => false,
+        };
+        copies_may_answer(level, any_replica) && !(would_wait && self.fitness.disk_is_slow())
     }
 
     /// Reads the next page of a scan.
