@@ -192,14 +192,17 @@ async fn an_undetermined_write_is_retried_with_the_same_request_id() {
 
 #[tokio::test(start_paused = true)]
 async fn an_undetermined_write_stays_undetermined_when_no_node_is_left() {
-    let node = FakeNode::start(|_| fail(Reason::ResultUndetermined));
+    let mut node = FakeNode::start(|_| fail(Reason::ResultUndetermined));
     set_topology(&[&node], &one_shard(&[&node]));
-    let client = connect(&[&node]).await;
-    let nobody = Topology { revision: 2, nodes: vec![], ..one_shard(&[&node]) };
-    set_topology(&[&node], &nobody);
-    let error = client.table("t").put("k", "v").await.expect_err("nobody is left");
+    let table = connect(&[&node]).await.table("t");
+    let kill = async {
+        sleep(Duration::from_millis(100)).await;
+        node.kill();
+    };
+
+    let (result, ()) = tokio::join!(table.put("k", "v"), kill);
+    let error = result.expect_err("nobody is left");
     assert_eq!(error.reason, Reason::ResultUndetermined, "{error}");
-    assert!(error.message.contains("names no node"), "{error}");
 }
 
 #[tokio::test(start_paused = true)]

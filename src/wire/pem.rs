@@ -121,7 +121,10 @@ pub fn flaw(error: &rustls::Error) -> String {
             )
         }
         E::NotValidForNameContext { expected, .. } => {
-            format!("lacks the DNS name {}: `trivet cert node` issues one with it", expected.to_str())
+            format!(
+                "lacks the DNS name {}: `trivet cert node` issues one with it; for a proxy, set TRIVET_TLS_NAME to its name",
+                expected.to_str()
+            )
         }
         E::InvalidPurpose | E::InvalidPurposeContext { .. } => {
             "is for another purpose: a node needs serverAuth and clientAuth, a client needs clientAuth".into()

@@ -106,9 +106,10 @@ impl Transport {
         Transport { address, clock, flight, meant, credentials, rules, state, closed: CancellationToken::new() }
     }
 
-    /// Stops the tasks.
+    /// Stops the tasks, and ends the pipelined stream, which would keep the socket open.
     pub(super) fn close(&self) {
         self.closed.cancel();
+        self.flight.fail_sent_calls("was closed");
     }
 
     /// Returns the channel for unary calls. While the connection is being opened, waits at most until `deadline`. Fails

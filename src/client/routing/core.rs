@@ -20,6 +20,7 @@ use crate::caching::near::NearCache;
 use crate::changes::StartingConsumers;
 use crate::channel::CallOptions;
 use crate::origin::CallOrigin;
+use crate::routing::endpoints::is_stale_page;
 use crate::routing::known_rules::RuleEffects;
 use crate::routing::map::{Anchor, ShardState};
 use crate::routing::own_node::OwnNode;
@@ -320,6 +321,12 @@ impl Core {
         if !matches!(request, Request::Changes(_)) {
             target.connection.note_latency(self.clock.now().saturating_duration_since(sent_at));
         }
+        if let (Request::Changes(asked), Response::Changes(page)) = (request, response)
+            && is_stale_page(asked, page)
+        {
+            self.topologies.suspect(&target.connection);
+        }
+
         self.topologies.clock.observe(response.as_of());
         if let Some(header) = first_header(response) {
             self.learn(table, header, target);

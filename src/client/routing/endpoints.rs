@@ -13,7 +13,7 @@ use futures::future::join_all;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use trivet_base::runtime::{Clock, jitter, sleep};
-use trivet_base::types::{Error, Kind, NodeId, Reason};
+use trivet_base::types::{Answer, ChangesPage, ChangesRequest, Error, Kind, NodeId, Reason};
 
 use crate::Connection;
 use crate::routing::pool::ConnectionPool;
@@ -25,6 +25,8 @@ pub(crate) const NODE_BEHIND_ENDPOINT: NodeId = NodeId(0);
 const REPLACE_PAUSE: Duration = Duration::from_secs(2);
 /// How long a new connection may take to open and to answer.
 const REPLACE_TIMEOUT: Duration = Duration::from_secs(2);
+/// An empty page of changes is stale above this age.
+const STALE_AGE: Duration = Duration::from_secs(3);
 
 /// The unlisted endpoints of one cluster map.
 #[derive(Clone, Copy)]
@@ -71,13 +73,10 @@ pub(crate) struct FailingEndpoints {
 }
 
 impl FailingEndpoints {
-    /// Notes the error of a call through an unlisted endpoint, if another node might have served the call.
-    pub(crate) fn note(&self, address: &str, error: &Error) {
-        let may_be_cut_off = matches!(error.kind(), Kind::Redirect | Kind::Unavailable | Kind::Undetermined);
-        if may_be_cut_off && error.reason != Reason::SourceBehind {
-            self.addresses.lock().insert(address.to_owned());
-            self.added.notify_one();
-        }
+    /// Asks for a new connection to an unlisted endpoint.
+    pub(crate) fn add(&self, address: &str) {
+        self.addresses.lock().insert(address.to_owned());
+        self.added.notify_one();
     }
 
     /// Replaces the connections of the failing endpoints. Never returns.
@@ -101,11 +100,27 @@ impl FailingEndpoints {
     }
 }
 
+/// Whether another node might have served the call that has failed with this error.
+pub(crate) fn may_be_fault_of_node(error: &Error) -> bool {
+    let is_unserved = matches!(error.kind(), Kind::Redirect | Kind::Unavailable | Kind::Undetermined);
+    is_unserved && error.reason != Reason::SourceBehind
+}
+
+/// Whether a page of changes may come from a node that is cut off. Such a node reports no error, but finds no changes.
+pub(crate) fn is_stale_page(request: &ChangesRequest, page: &Answer<ChangesPage>) -> bool {
+    let has_waited = request.until.is_none() && !request.wait.is_zero();
+    has_waited && page.body.changes.is_empty() && page.header.age.is_none_or(|age| age > STALE_AGE)
+}
+
 #[cfg(test)]
 mod tests {
+    use bytes::Bytes;
+    use trivet_base::types::{Header, Request, Response, ScanBounds};
+
     use super::*;
-    use crate::channel::fake::FakeNode;
+    use crate::channel::fake::{Act, FakeNode, header};
     use crate::channel::fake_network::forward;
+    use crate::routing::map::Anchor;
     use crate::tests::{fail, ok, one_shard};
     use crate::{Client, Options};
 
@@ -157,5 +172,36 @@ mod tests {
         forward(BALANCER, &ready.address);
         table.put("k", "v").await.expect("written through the ready node");
         assert_eq!(ready.seen().len(), 1);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_consumer_of_changes_leaves_a_node_whose_pages_have_no_age() {
+        let [cut_off, ready] = [None, Some(Duration::ZERO)].map(|age| {
+            FakeNode::start(move |_| {
+                let body = ChangesPage { changes: Vec::new(), cursor: Bytes::from_static(b"c") };
+                Act::Answer(Ok(Response::Changes(Answer { header: Header { age, ..header(1, 1) }, body })))
+            })
+        });
+        let mut unreachable = FakeNode::start(|seen| ok(1, seen));
+        behind_balancer(&[&cut_off, &ready], &[&unreachable]);
+        unreachable.kill();
+
+        let table = connect_through(&cut_off).await.table("t");
+        forward(BALANCER, &ready.address);
+        let request = ChangesRequest {
+            bounds: ScanBounds::All,
+            cursor: None,
+            after: None,
+            with_previous: false,
+            only: None,
+            changes_max: 10,
+            wait: Duration::from_millis(500),
+            until: None,
+        };
+        for _ in 0..2 {
+            table.execute(&Request::Changes(request.clone()), Anchor::Changes(&request)).await.expect("a page");
+            sleep(Duration::from_secs(1)).await;
+        }
+        assert_eq!((cut_off.seen().len(), ready.seen().len()), (1, 1));
     }
 }

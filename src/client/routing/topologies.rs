@@ -15,7 +15,7 @@ use trivet_base::types::{ClusterId, Error, Reason, Result};
 use trivet_wire::Credentials;
 use trivet_wire::admin::Topology;
 
-use crate::routing::endpoints::{FailingEndpoints, UnlistedEndpoints};
+use crate::routing::endpoints::{FailingEndpoints, UnlistedEndpoints, may_be_fault_of_node};
 use crate::routing::known_rules::KnownRules;
 use crate::routing::map::ClusterMap;
 use crate::routing::pool::ConnectionPool;
@@ -124,12 +124,19 @@ impl Topologies {
         UnlistedEndpoints::new(&map.unlisted_endpoints, &self.pool)
     }
 
-    /// Notes a failed call. If it went through a load balancer, the client asks that for another node.
+    /// Notes a failed call.
     pub(crate) fn note_failure(&self, connection: &Connection, error: &Error) {
+        if may_be_fault_of_node(error) {
+            self.suspect(connection);
+        }
+    }
+
+    /// If this connection leads to a load balancer, the client asks that for another node.
+    pub(crate) fn suspect(&self, connection: &Connection) {
         let address = connection.address();
         if self.current().as_ref().is_some_and(|map| map.unlisted_endpoints.iter().any(|unlisted| unlisted == address))
         {
-            self.failing.note(address, error);
+            self.failing.add(address);
         }
     }
 

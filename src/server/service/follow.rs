@@ -26,7 +26,7 @@ use super::deadline;
 use super::edge::{Edge, stopping_error};
 use super::metrics::Method;
 use super::outbound::ReadAccount;
-use super::parts::Caller;
+use super::parts::{Caller, Dismissal};
 use super::row_call::expected_bytes;
 use super::steering::CallSender;
 
@@ -50,6 +50,7 @@ pub struct ChangeStream {
     deadline: Option<Instant>,
     /// The identity of the caller, on a node with TLS.
     permit: Option<Arc<Permit>>,
+    dismissal: Dismissal,
     table: String,
     request: types::Request,
 }
@@ -60,6 +61,7 @@ impl ChangeStream {
         let requested = deadline::requested(request.metadata());
         let deadline = requested.and_then(|requested| edge.clock().now().checked_add(requested));
         let permit = Caller::permit(request.extensions());
+        let dismissal = Caller::dismissal(request.extensions());
 
         let (table, question) = request.into_inner().decode(edge.limits())?;
         let request = question.clone();
@@ -74,7 +76,7 @@ impl ChangeStream {
         let account = ReadAccount { stream: Some(edge.answers().reads().stream_share()), ..ReadAccount::default() };
         let source = LocalChanges { edge: edge.clone(), table: table.clone(), account };
         let following = Following::new(source, edge.clock().clone(), changes);
-        Ok(ChangeStream { edge, following, deadline, permit, table, request })
+        Ok(ChangeStream { edge, following, deadline, permit, dismissal, table, request })
     }
 
     /// Checks that the stream may begin.
@@ -86,6 +88,10 @@ impl ChangeStream {
 
     /// Returns the next page. `None` if the caller's deadline has passed.
     pub async fn next(&mut self) -> Result<Option<v1::ChangesResponse>> {
+        if !self.edge.stopping().is_cancelled() {
+            self.dismissal.check()?;
+        }
+
         let started = self.edge.clock().now();
         let next = self.edge.stopping().run_until_cancelled(self.following.next());
         let page = match self.deadline {

@@ -11,6 +11,7 @@
 //! At most [`CONNECTIONS_MAX`] connections are open. Further ones wait in the kernel's queue.
 //!
 //! A connection is *dismissed* with GOAWAY: its calls continue, and its client opens another connection for new ones.
+//! Its streams of jobs and of changes end with NOT_READY.
 //!
 //! When the port closes, it still serves the connections in the kernel's queue, because their callers may have sent
 //! a request. It then waits until its connections have ended. [`GrpcConnections::abort`] ends those that take too long.
@@ -377,6 +378,7 @@ impl Connected for Connection {
         let entry = self.stream().guard();
         let mut caller = Caller::new(entry.switch.peer.clone());
         caller.recipient = Some(entry.recipient.clone());
+        caller.dismissal.0 = Some(entry.switch.dismissal.clone());
         caller
     }
 }

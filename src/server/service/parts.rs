@@ -14,6 +14,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use bytes::Bytes;
 use futures::future::{BoxFuture, Either};
 use prost::Message;
+use tokio_util::sync::CancellationToken;
 use tonic::Extensions;
 use trivet_base::read_allowance;
 use trivet_base::types::{Answer, Error, Limits, Page, Read, Reason, Request, Response, Result, Versioned};
@@ -43,12 +44,34 @@ pub struct Caller {
     pub permit: Option<Arc<Permit>>,
     /// The large answers that wait for the connection. `None` for a call of the HTTP port, which counts them itself.
     pub recipient: Option<Arc<Recipient>>,
+    /// Whether the node has asked the client to leave this connection.
+    pub dismissal: Dismissal,
+}
+
+/// The state of a connection that a stream must know, because a stream would outlast the GOAWAY.
+#[derive(Clone, Debug, Default)]
+pub struct Dismissal(pub Option<CancellationToken>);
+
+impl Dismissal {
+    /// Errors: `NOT_READY` once the connection is dismissed.
+    pub fn check(&self) -> Result<()> {
+        if self.0.as_ref().is_some_and(CancellationToken::is_cancelled) {
+            return Err(Error::new(Reason::NotReady, "this node is no longer ready: open the stream again"));
+        }
+        Ok(())
+    }
 }
 
 impl Caller {
     /// The client of a new connection.
     pub fn new(peer: impl Into<Arc<Peer>>) -> Caller {
-        Caller { pipelines: Arc::default(), peer: peer.into(), permit: None, recipient: None }
+        Caller {
+            pipelines: Arc::default(),
+            peer: peer.into(),
+            permit: None,
+            recipient: None,
+            dismissal: Dismissal::default(),
+        }
     }
 
     /// The address that a call comes from. `None` in a simulation, which has no connections.
@@ -64,6 +87,11 @@ impl Caller {
     /// The connection of a call, for the budget of answers.
     pub fn recipient(extensions: &Extensions) -> Option<Arc<Recipient>> {
         extensions.get::<Caller>()?.recipient.clone()
+    }
+
+    /// The dismissal of the connection of a call.
+    pub fn dismissal(extensions: &Extensions) -> Dismissal {
+        extensions.get::<Caller>().map(|caller| caller.dismissal.clone()).unwrap_or_default()
     }
 
     /// Records that the client of this call opens a pipelined stream.

@@ -4,8 +4,9 @@
 //! Later they only pause the deliveries. The node leases further jobs only when the connection has accepted the
 //! previous response.
 //!
-//! The stream ends when the worker closes its requests, loses its rights, or reaches its deadline. When the node stops, the
-//! stream ends with NOT_READY. The leases belong to the queue, so the worker can finish its jobs through another node.
+//! The stream ends when the worker closes its requests, loses its rights, or reaches its deadline. When the node stops or
+//! dismisses its clients, the stream ends with NOT_READY. The leases belong to the queue, so the worker can finish its
+//! jobs through another node.
 
 use std::net::IpAddr;
 use std::pin::pin;
@@ -29,7 +30,7 @@ use super::importance::Importance;
 use super::library::Library;
 use super::metrics::Method;
 use super::outbound::{Recipient, streamed};
-use super::parts::Caller;
+use super::parts::{Caller, Dismissal};
 use super::queue::{allow_queue, lease, while_allowed};
 use super::steering::CallSender;
 
@@ -53,6 +54,7 @@ struct Deliveries {
     deadline: Option<Instant>,
     worker: QueueWorker,
     recipient: Option<Arc<Recipient>>,
+    dismissal: Dismissal,
 }
 
 /// The worker, as rules see it.
@@ -90,6 +92,7 @@ pub async fn open(
     let importance = Importance::from_metadata(&metadata);
     let address = Caller::address(&extensions);
     let recipient = Caller::recipient(&extensions);
+    let dismissal = Caller::dismissal(&extensions);
     let opened = library.call(Method::QueueTake, Effect::Change, metadata, extensions, move |call| {
         async move {
             let importance = importance?;
@@ -112,8 +115,19 @@ pub async fn open(
 
             let name = first.queue;
             let worker = QueueWorker { user: importance.user, class: rank.class(), address };
-            let rest =
-                Deliveries { edge, name, queue, receiver, requests, ended: None, permit, deadline, worker, recipient };
+            let rest = Deliveries {
+                edge,
+                name,
+                queue,
+                receiver,
+                requests,
+                ended: None,
+                permit,
+                deadline,
+                worker,
+                recipient,
+                dismissal,
+            };
             Ok(stream::iter([Ok(response)]).chain(rest.responses()).boxed())
         }
         .boxed()
@@ -146,6 +160,9 @@ impl Deliveries {
             self.deadline.map_or(HEARTBEAT, |deadline| deadline.saturating_duration_since(started).min(HEARTBEAT));
         if wait.is_zero() {
             return Ok(None);
+        }
+        if self.ended.is_none() && !edge.stopping().is_cancelled() {
+            self.dismissal.check()?;
         }
 
         let jobs = while_allowed(permit, &table, Keys::ALL, self.jobs(wait).boxed());
