@@ -6,6 +6,7 @@ from functools import partial
 
 import grpc
 
+from trivet._core.routing import WAITED_MIN
 from trivet._proto import kv
 
 NOT_SERVING = b"\x08\x02"
@@ -45,6 +46,10 @@ class MockNode(grpc.GenericRpcHandler):
         self.calls.append(request.key.decode())
         if request.key == b"held":
             self.release.wait()
+        elif request.level.or_older_ms:
+            # A real node first waits for the leader.
+            self.release.wait(2 * WAITED_MIN)
+            return kv.GetResponse(header=kv.Header(degraded=True), found=kv.Versioned(version=1, value=b"old"))
         elif not request.level.any:
             return None
         return kv.GetResponse(header=kv.Header(), found=kv.Versioned(version=1, value=b"old"))

@@ -69,6 +69,13 @@ def test_no_caller_probes_a_shard_without_a_quorum(connect, unready):
     eventually(lambda: at_once(lambda: remote.get("later")).degraded and "later" in unready.calls)
 
 
+def test_a_late_older_answer_starts_a_probe(connect, unready):
+    remote = connect(unready.endpoint, timeout=4 * TIMEOUT).table("t")
+    remote.get("connect", max_age=float("inf"))
+    assert remote.or_older().get("k").degraded
+    eventually(lambda: unready.calls.count("k") > 1)
+
+
 def test_a_miss_does_not_wait_for_a_claim_in_an_outage(connect, proxy, table):
     cache = connect(proxy.endpoint, near_cache_bytes=1 << 20, timeout=4 * TIMEOUT).table(table.name).at(max_age=600)
     assert cache.get("k") is None

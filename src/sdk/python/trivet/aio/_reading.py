@@ -16,7 +16,7 @@ from trivet._core.inputs import Seconds
 from trivet._core.methods import Method, R
 from trivet._core.near import AGE_MIN, NearCache
 from trivet._core.options import LINEARIZABLE, Level, Origin
-from trivet._core.routing import Place
+from trivet._core.routing import WAITED_MIN, Place
 from trivet._io.aio import runtime
 from trivet._proto import kv
 from trivet.aio._core import LOG, Core
@@ -92,18 +92,22 @@ class Reader(Handle):
             wanted = kv.ReadLevel()
             if step.message:
                 wanted.CopyFrom(step.message)
-            if older and step is level:
-                # Lets the node obey rules with `fallback`.
-                wanted.or_older_ms = int(min((older.max_age or 0) * 1000, inputs.UINT64_MAX))
             if self._source_age is not None:
                 wanted.max_source_age_ms = int(self._source_age * 1000)
 
-            now, reason = monotonic(), None
+            # A probe accepts no older state, because it would take that for the end of the outage.
             request, target = build(level=wanted), place if step.max_age is None else None
+            probe = partial(core.call, method, request, self._origin, target)
+            if older and step is level:
+                # Lets the node obey rules with `fallback`.
+                wanted.or_older_ms = int(min((older.max_age or 0) * 1000, inputs.UINT64_MAX))
+                request = build(level=wanted)
+
+            now, reason, is_ruled = monotonic(), None, False
             is_last_hope = step is steps[-1][0] and not has_answer
             if place is not None and not is_last_hope:
                 if core.probes.is_down(place, step):
-                    core.probes.offer(place, step, partial(core.call, method, request, self._origin, target))
+                    core.probes.offer(place, step, probe)
                     continue
                 if not core.outages.may_try(place, step, now):
                     continue
@@ -117,7 +121,8 @@ class Reader(Handle):
                         age = decode.age_of(header)
                         header.degraded = age is None or level.max_age is None or age > level.max_age
                 elif any(header.degraded for header in _headers(response)):
-                    reason = "TOO_STALE"
+                    # Under a rule with `fallback`, the node answers at once. Probes would bring back the load.
+                    reason, is_ruled = "TOO_STALE", monotonic() - now < WAITED_MIN
                 return response
             except Error as error:
                 failure, reason = error, error.reason
@@ -125,8 +130,8 @@ class Reader(Handle):
                     raise
             finally:
                 has_failed = place is not None and core.outages.note(place, step, reason, now, monotonic())
-            if place is not None and has_failed and not is_last_hope:
-                core.probes.begin(place, step, partial(core.call, method, request, self._origin, target))
+                if place is not None and has_failed and not is_last_hope and not is_ruled:
+                    core.probes.begin(place, step, probe)
         raise failure
 
     async def _get(
