@@ -59,7 +59,7 @@ impl Freshness {
 pub(super) fn shows_outage(error: &Error, waited: Duration) -> bool {
     match error.reason {
         Reason::NoQuorum | Reason::NotReady | Reason::NotLeader | Reason::TooStale => true,
-        Reason::DeadlineExceeded => waited >= WAITED_MIN,
+        Reason::DeadlineExceeded | Reason::WrongEpoch | Reason::ShardNotHere => waited >= WAITED_MIN,
         _ => false,
     }
 }

@@ -62,7 +62,9 @@ def test_only_the_first_fallback_waits_when_no_node_answers(connect, proxy, tabl
     eventually(lambda: not remote.or_older().get("k").degraded)
 
 
-def test_no_caller_probes_a_shard_without_a_quorum(connect, unready):
+@pytest.mark.parametrize("reason", ["NO_QUORUM", "SHARD_NOT_HERE"])
+def test_no_caller_probes_a_shard_without_a_quorum(connect, unready, reason):
+    unready.reason = reason
     remote = connect(unready.endpoint, timeout=4 * TIMEOUT).table("t").or_value("default")
     remote.get("connect", max_age=float("inf"))
     assert remote.within(0.5).get("first").degraded

@@ -12,8 +12,9 @@ TRY_EVERY = 1.0
 # The timeout of a read that has waited for less than this says nothing about the shard.
 WAITED_MIN = 0.1
 ENTRIES_MAX = 65_536
-# The reasons that show a failed shard, besides a timeout.
+# The reasons that show a failed shard, and those that do so after a wait.
 SHARD_FAILURES = ("NO_QUORUM", "NOT_READY", "NOT_LEADER", "TOO_STALE")
+SLOW_FAILURES = ("DEADLINE_EXCEEDED", "WRONG_EPOCH", "SHARD_NOT_HERE")
 
 Place = int | str
 """The id of a shard, or the name of a table that the map lacks."""
@@ -114,7 +115,7 @@ class Outages:
 
     def note(self, place: Place, level: Level, reason: str | None, begun: float, now: float) -> bool:
         """Records the result of a read: the reason of its failure, or `None`. Returns whether the shard has failed."""
-        has_failed = reason in SHARD_FAILURES or (reason == "DEADLINE_EXCEEDED" and now - begun >= WAITED_MIN)
+        has_failed = reason in SHARD_FAILURES or (reason in SLOW_FAILURES and now - begun >= WAITED_MIN)
         if reason is None:
             self.forget(place, level)
         elif has_failed:

@@ -5,7 +5,7 @@ from functools import partial
 
 from trivet._core.clock import monotonic
 from trivet._core.options import Level
-from trivet._core.routing import SHARD_FAILURES, TRY_EVERY, Need, Outages, Place, need_of
+from trivet._core.routing import SHARD_FAILURES, SLOW_FAILURES, TRY_EVERY, Need, Outages, Place, need_of
 from trivet._io.aio import runtime
 from trivet.aio._nodes import Nodes
 from trivet.errors import Error
@@ -64,7 +64,7 @@ async def _fails(read: Read) -> bool:
     try:
         await read()
     except Error as error:
-        return error.reason in (*SHARD_FAILURES, "DEADLINE_EXCEEDED")
+        return error.reason in (*SHARD_FAILURES, *SLOW_FAILURES)
     except RuntimeError:
         # The client is closed.
         return False

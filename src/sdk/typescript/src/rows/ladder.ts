@@ -16,7 +16,7 @@ import { levelOfAge, type Scope } from "../options.js";
 import { now } from "../time.js";
 import { type Core, deadlineOf } from "../transport/core.js";
 import { decode, EMPTY } from "../wire/codec.js";
-import { OUTAGE_REASONS, type Probe, Probes, TRY_EVERY_MS } from "./probes.js";
+import { OUTAGE_REASONS, type Probe, Probes, SLOW_REASONS, TRY_EVERY_MS } from "./probes.js";
 import { bounded, checkBound } from "./source-age.js";
 
 /** The timeout of a read that waited for less than this says nothing about the table. */
@@ -99,7 +99,7 @@ export class Ladder {
         return answer;
       } catch (error) {
         if (!isOutage(error) || error.reason === "SOURCE_BEHIND") throw error;
-        const isSlow = error.reason === "DEADLINE_EXCEEDED" && now() - start >= WAITED_MS_MIN;
+        const isSlow = SLOW_REASONS.includes(error.reason) && now() - start >= WAITED_MS_MIN;
         if (isSlow || OUTAGE_REASONS.includes(error.reason)) {
           this.postpone(need);
           // A version that the table lacks says nothing about other reads.

@@ -6,8 +6,10 @@ import type { Core } from "../transport/core.js";
 
 /** While a table fails, one read in this time tries it again. */
 export const TRY_EVERY_MS = 1000;
-/** The reasons that show a failed shard, besides a timeout. */
+/** The reasons that show a failed shard. */
 export const OUTAGE_REASONS = ["NO_QUORUM", "NOT_READY", "NOT_LEADER", "TOO_STALE"];
+/** The reasons that show a failed shard after a wait. */
+export const SLOW_REASONS = ["DEADLINE_EXCEEDED", "WRONG_EPOCH", "SHARD_NOT_HERE"];
 /** Number of tables and levels that are probed at a time. For further ones, a caller tries once a second. */
 const PROBES_MAX = 16;
 /** A probe ends if no read has relied on it for this long. The next read then tries the cluster itself. */
@@ -60,7 +62,7 @@ export class Probes {
       await this.running.get(need)?.();
       return false;
     } catch (error) {
-      return error instanceof TrivetError && [...OUTAGE_REASONS, "DEADLINE_EXCEEDED"].includes(error.reason);
+      return error instanceof TrivetError && [...OUTAGE_REASONS, ...SLOW_REASONS].includes(error.reason);
     }
   }
 
