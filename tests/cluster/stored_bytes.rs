@@ -154,6 +154,11 @@ async fn a_quota_warns_first_and_a_full_one_gets_no_new_queue_or_view_but_serves
         let refused = run(&cluster, &line);
         assert!(refused.code == 7 && refused.said().contains("raise its `quota`"), "{line}: {refused:?}");
     }
+    std::fs::write(&view, definition.replace("a_copy", "a_taken")).expect("written");
+    cluster.create_hash_table("a_taken", 1).await;
+    let repeated = run(&cluster, &format!("view create {}", view.display()));
+    assert!(repeated.said().contains("TABLE_EXISTS"), "{repeated:?}");
+
     for table in ["queue.a_new", "a_copy"] {
         assert_eq!(client.admin().table(table).await.map(drop).map_err(|it| it.reason), Err(Reason::UnknownTable));
     }

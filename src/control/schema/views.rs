@@ -76,7 +76,8 @@ pub async fn create_view(
     // An existing view can be rebuilt even if not all nodes know the functions that it calls.
     let is_known = request.replace && view.is_some_and(|view| view.definition == definition.to_json());
     let follows_primary = directory.mirror().is_some_and(|row| !row.is_primary());
-    if !is_known && !follows_primary {
+    let adds_view = !is_known && (request.replace || directory.table_by_name(&definition.name).is_none());
+    if adds_view && !follows_primary {
         // View maintenance ignores quotas, so a new view could grow the tables of a full one without bound.
         node.rules().known().quota_refusal(&definition.name, node.clock().wall_ms()).map_or(Ok(()), Err)?;
     }

@@ -78,9 +78,7 @@ async fn sweep_if_due(host: &Arc<Host>, shard: &Shard, seen: &mut HashMap<ShardI
     }
 
     match scan_and_compact(host, shard).await {
-        Ok(scan) => {
-            seen.insert(shard.id(), scan);
-        }
+        Ok(scan) => seen.extend(scan.map(|scan| (shard.id(), scan))),
         Err(error) => tracing::warn!(shard = %shard.id(), %error, "cannot scan a shard for deleted data; trying again"),
     }
 }
@@ -116,7 +114,8 @@ fn garbage_needed(bytes: u64) -> u64 {
     GARBAGE_BYTES_MIN.max(bytes / GARBAGE_PART)
 }
 
-async fn scan_and_compact(host: &Arc<Host>, shard: &Shard) -> Result<GarbageScan> {
+/// Returns `None` if the compaction must wait for free disk space. The shard then stays due.
+async fn scan_and_compact(host: &Arc<Host>, shard: &Shard) -> Result<Option<GarbageScan>> {
     let state = shard.state();
     let horizon = state.horizon;
     let mut bytes: u64 = 0;
@@ -140,13 +139,15 @@ async fn scan_and_compact(host: &Arc<Host>, shard: &Shard) -> Result<GarbageScan
     }
 
     if garbage < garbage_needed(bytes) {
-        return Ok(GarbageScan { horizon, expiry_ms: expiring.reached_ms(garbage_needed(bytes) - garbage) });
+        return Ok(Some(GarbageScan { horizon, expiry_ms: expiring.reached_ms(garbage_needed(bytes) - garbage) }));
     }
     let scan = GarbageScan { horizon, expiry_ms: expiring.reached_ms(garbage_needed(bytes - garbage)) };
 
     // A compaction writes new files before it removes old ones, so it needs free disk space.
-    if host.fitness.space().level() == FreeSpace::None {
-        return Ok(scan);
+    let space = host.fitness.space();
+    let (free, reserve) = space.free_and_reserve();
+    if space.level() != FreeSpace::Enough && free < (bytes - garbage).saturating_add(reserve / 4) {
+        return Ok(None);
     }
 
     tracing::info!(shard = %shard.id(), bytes, garbage, "compacting");
@@ -160,5 +161,5 @@ async fn scan_and_compact(host: &Arc<Host>, shard: &Shard) -> Result<GarbageScan
     ::metrics::counter!(metrics::SHARDS_COMPACTED).increment(1);
 
     sleep((host.member.clock().now() - began) * PAUSE_FACTOR).await;
-    Ok(scan)
+    Ok(Some(scan))
 }
