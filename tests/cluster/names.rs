@@ -74,7 +74,10 @@ async fn a_repeat_takes_no_effect_in_the_next_table_of_its_name() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice partial"]
 async fn clients_with_slow_clocks_write_on_after_a_busy_table_is_emptied() {
-    let cluster = Cluster::of(1).await;
+    // A shard that moves into a carrier knows its earlier requests only by their dates.
+    let mut cluster = Cluster::of_nodes(1, |node| node.settings.push("carriers.gather_after_ms=0".into()));
+    cluster.start(1);
+    cluster.healthy().await;
     cluster.create_hash_table("t", 2).await;
     let add = async |id: RequestId| {
         let mut kv = KvClient::with_interceptor(cluster.bare(1), with_long_deadline);
