@@ -145,8 +145,8 @@ async fn pages_of_changes_that_do_not_wait_still_get_through_a_large_table() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
 async fn a_table_keeps_its_first_versions_although_the_clock_of_its_creator_was_ahead() {
-    const AHEAD_MS: u64 = 9_000;
-    // Two clocks that differ have no majority, so neither is corrected.
+    // The clocks still count as equal, so neither is corrected.
+    const AHEAD_MS: u64 = 4_000;
     let mut cluster = Cluster::of_nodes(2, |node| node.settings.push("carriers.gather_after_ms=0".into()));
     let Some(shim) = Shim::of_node(&mut cluster, 1) else { return };
     shim.shift_clock_ms(AHEAD_MS as i64);

@@ -564,7 +564,11 @@ async fn a_new_definition_of_a_view_replaces_the_old_one_atomically() {
     // A node serves the old view until its catalog shows the new one.
     eventually("the rebuilt view refuses a moment before its rebuild", || async {
         let past = cluster.trivet(&["scan", "orders_by_user", "--as-of", moment.trim()]);
-        if past.err.contains("HISTORY_TRIMMED") && past.err.contains("rebuilt at version") { Ok(()) } else { Err(past) }
+        if past.err.contains("HISTORY_TRIMMED") && past.err.contains("or rebuild gave the name") {
+            Ok(())
+        } else {
+            Err(past)
+        }
     })
     .await;
     // A replacement with another definition also keeps the history window and the replication, unless the request
