@@ -62,11 +62,9 @@ impl<'a> Document<'a> {
         self.whole["user"] == user && self.whole["status"].as_str().is_some_and(|status| status != CANCELLED)
     }
 
-    /// Whether this is a bad document: an order that is not cancelled, but has no status or no user.
+    /// Whether this is a bad document: an order that the views select by its status, but that has no user.
     fn is_bad(&self) -> bool {
-        self.whole.get("text").is_none()
-            && self.whole["status"] != CANCELLED
-            && !(self.whole["status"].is_string() && self.whole["user"].is_string())
+        self.whole["status"].as_str().is_some_and(|status| status != CANCELLED) && !self.whole["user"].is_string()
     }
 }
 

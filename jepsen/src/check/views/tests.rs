@@ -103,7 +103,7 @@ fn rest() -> Vec<Line> {
         last("vorders_by_user", json!([row("v", &a), row("u", &c)])),
         last("vuser_sums", sums),
         last("vorders_noted", merged),
-        compared("vuser_sums", 2),
+        compared("vuser_sums", 1),
         compared("vorders_noted", 0),
         Line::new("settle", "vuser_sums", Value::Null).ok(json!([])).at(0, 30_000 * MS),
     ]
@@ -221,8 +221,8 @@ fn the_checker_reports_each_violation_with_the_operations_that_prove_it() {
             vec![Line::new("verify", "v1", Value::Null).ok(json!({"missing": 0, "invented": 1, "other": 0}))],
             vec![n],
         ),
-        ("a bad document that is not counted", vec![compared("vuser_sums", 1)], vec![n]),
-        ("bad documents that are counted twice", vec![compared("vorders_by_user", 4)], vec![n]),
+        ("a bad document that is not counted", vec![compared("vuser_sums", 0)], vec![n]),
+        ("bad documents that are counted twice", vec![compared("vorders_by_user", 2)], vec![n]),
         ("bad documents in a view that accepts all", vec![compared("vorders_noted", 2)], vec![n]),
         ("an order without a user in a list", vec![list("w", &[bad_order("{g}4", "user", 51)], "any", 60)], vec![n]),
         (

@@ -52,7 +52,7 @@ kind = "rekeyed"
 shards = 2
 [[sources]]
 table = "vorders"
-where = "doc.status != 'cancelled'"
+where = "has(doc.status) && doc.status != 'cancelled'"
 partition_by = "user"
 order_by = ["status", "-amount"]
 "#,
@@ -62,7 +62,7 @@ kind = "aggregate"
 shards = 2
 [[sources]]
 table = "vorders"
-where = "doc.status != 'cancelled'"
+where = "has(doc.status) && doc.status != 'cancelled'"
 partition_by = "user"
 [aggregates]
 orders = "count"
