@@ -32,7 +32,7 @@ function filterOf(params) {
 
 export const slowRequest = (params) => address('slow', { ...filterOf(params), limit: CALLS_MANY, details: true });
 
-export function slow({ slow, cluster, params, moreSlowCalls }, change) {
+export function slow({ slow, cluster, params, moreSlowCalls, failure }, change) {
   const filter = filterOf(params);
   const isFiltered = Object.values(filter).some(Boolean);
   const found = () => (slow.calls.length > 0
@@ -41,7 +41,7 @@ export function slow({ slow, cluster, params, moreSlowCalls }, change) {
   return [
     title('Slow calls', sentence('calls of the last hour that took longer than the setting `log.slow_ms`. Each node records at most ten a second')),
     form(filter, isFiltered, cluster),
-    slow ? [missing(slow.missing), found()] : loading(),
+    slow ? [missing(slow.missing), found()] : !failure && loading(),
   ];
 }
 
