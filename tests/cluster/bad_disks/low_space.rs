@@ -12,7 +12,7 @@ use crate::rules::client;
 /// Between the reserve of a small disk and its half.
 const LITTLE_BYTES: u64 = 40 << 20;
 /// Above the reserve, but too little for a node to keep its replicas.
-const SHORT_BYTES: u64 = 80 << 20;
+const SHORT_BYTES: u64 = 68 << 20;
 
 fn is_disk_full(error: &Error) -> bool {
     error.reason == Reason::DiskFull
@@ -79,11 +79,24 @@ async fn the_order_tables_move_to_an_added_node_before_their_disk_is_full() {
     cluster.start(4);
     cluster.healthy().await;
 
+    // The node frees space while its replicas leave, so the disk must keep filling.
+    let tables = ["orders", "order_keys", "orders_by_user", "product_base"];
+    let nodes_of = async |table: &str| {
+        let shards = cluster.shards(table).await;
+        BTreeSet::from_iter(shards.iter().flat_map(|shard| &shard.replicas).map(|replica| replica.node))
+    };
+    for table in tables {
+        eventually("the table has left node 1", || async {
+            disks[0].fill_but(SHORT_BYTES);
+            let nodes = nodes_of(table).await;
+            if nodes == BTreeSet::from([2, 3, 4]) { Ok(()) } else { Err((table, nodes)) }
+        })
+        .await;
+    }
+
     // The balancer settles, although node 1 then has far less than its share of the replicas.
     cluster.trivet(&["cluster", "balance", "--wait", "180s"]).ok();
-    for table in ["orders", "order_keys", "orders_by_user", "product_base"] {
-        let shards = cluster.shards(table).await;
-        let nodes = BTreeSet::from_iter(shards.iter().flat_map(|shard| &shard.replicas).map(|replica| replica.node));
-        assert_eq!(nodes, BTreeSet::from([2, 3, 4]), "{table}");
+    for table in tables {
+        assert_eq!(nodes_of(table).await, BTreeSet::from([2, 3, 4]), "{table}");
     }
 }
