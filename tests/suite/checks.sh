@@ -61,7 +61,7 @@ prepare_cluster_tests() {
 
   # These tests judge time or memory, package the binary, or have too much data or load for unoptimised nodes.
   local demanding
-  demanding=$(grep -m 1 -E '_under_(faults|kills|load)| (slice (costs|timing|scale|tools)|long|a measurement)$' <<<"$marks") || return 0
+  demanding=$(grep -m 1 -E '_under_(faults|kills|load)| (slice (bursts|costs|timing|scale|tools)|long|a measurement)$' <<<"$marks") || return 0
   say "${demanding%% *} needs the optimised binary"
   # The tests keep the features with which they were compiled above.
   local CLUSTER_FEATURES
@@ -144,6 +144,7 @@ check_cluster_shipped() { needs_binary && process_tests --test cluster --test re
 check_cluster_further() { needs_binary && marked_tests "slice cluster" "$CLUSTERS"; }
 check_cluster_mirror() { needs_binary && marked_tests "slice mirror" "$CLUSTERS"; }
 check_cluster_partial() { needs_binary && marked_tests "slice partial" $((CLUSTERS / 2)); }
+check_cluster_bursts() { needs_binary && marked_tests "slice bursts" 1; }
 check_cluster_owners() { needs_binary && marked_tests "slice owners" $((CLUSTERS / 2)); }
 check_cluster_costs() { needs_binary && test_prerequisites && marked_tests "slice costs" $((CLUSTERS / 2)); }
 check_cluster_timing() { needs_binary && test_prerequisites && marked_tests "slice timing" 1; }

@@ -278,7 +278,7 @@ async fn read_until<T>(opened: Response<Streaming<T>>, is_last: fn(&T) -> bool) 
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice timing"]
+#[ignore = "slice bursts"]
 async fn bursts_of_large_unary_reads_stay_within_the_budget() {
     let shop = &LargeShop::open().await;
     for (name, read) in &shop.row_reads() {
@@ -287,7 +287,7 @@ async fn bursts_of_large_unary_reads_stay_within_the_budget() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice timing"]
+#[ignore = "slice bursts"]
 async fn bursts_of_large_pipelined_reads_stay_within_the_budget() {
     let shop = &LargeShop::open().await;
     let reads = shop.row_reads();
@@ -307,7 +307,7 @@ async fn bursts_of_large_pipelined_reads_stay_within_the_budget() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice timing"]
+#[ignore = "slice bursts"]
 async fn bursts_of_streams_with_large_pages_stay_within_the_budget() {
     let shop = &LargeShop::open().await;
     let scanning = |channel| async move {
@@ -324,7 +324,7 @@ async fn bursts_of_streams_with_large_pages_stay_within_the_budget() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice timing"]
+#[ignore = "slice bursts"]
 async fn bursts_of_large_http_reads_stay_within_the_budget() {
     let shop = &LargeShop::open().await;
     let snapshot = format!("GET /v1/tables/rows/rows?as_of={}", shop.version);
@@ -343,7 +343,7 @@ async fn bursts_of_large_http_reads_stay_within_the_budget() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice timing"]
+#[ignore = "slice bursts"]
 async fn bursts_of_large_lists_of_orders_and_jobs_stay_within_the_budget() {
     let shop = &LargeShop::open().await;
     shop.add_orders_and_jobs().await;
