@@ -2,7 +2,7 @@
 //!
 //! The reader of a log can stop: a log shipper, journald or a paused terminal. A direct write would then block its
 //! thread, and soon every thread that logs. After [`start`], lines go into a bounded queue, and a thread of its own
-//! writes them. Lines that do not fit are dropped and counted. Without `start`, [`write`] writes directly.
+//! writes them. Lines that do not fit are dropped and counted. Without `start`, [`write()`] writes directly.
 
 use std::collections::VecDeque;
 use std::io::{self, Write};
