@@ -19,7 +19,7 @@ const PUBLISH_EVERY: Duration = Duration::from_millis(100);
 /// A node that has lost a kind of readiness dismisses its clients at once, and then after this many further updates.
 /// A load balancer sends them back until it has noticed the loss.
 const DISMISS_EVERY: u32 = 50;
-/// The dismissals end after this many updates, because a mirror or an evacuated node may stay unready for good.
+/// The node stops sending GOAWAY after this many updates, because a mirror or an evacuated node may stay unready.
 const DISMISS_FOR: u32 = 600;
 /// First and longest pause before a starting node compares its replicas with their leaders again.
 const COMPARE_PAUSE_FIRST: Duration = Duration::from_millis(20);

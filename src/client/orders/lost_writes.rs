@@ -113,7 +113,7 @@ impl LostWrites {
         }
     }
 
-    /// Notes that only the last state of each key of a table is known. That is enough for all but counters.
+    /// Records that the file has only the last value of each key of a table. Only stocks and balances need more.
     pub fn add_lack_of_history(&mut self, table: &str) {
         if COUNTER_TABLES.contains(&table) {
             self.unreplayed.insert(format!("{table} lacks its history, so writes that belong to no order are unknown"));

@@ -4,13 +4,13 @@
 //! is final. The hold is made of rows of the queue (`queue::hold`), so it stops the workers of every release, and backups
 //! and mirrors keep it. Later checkouts put their timeouts into the schedule as always.
 //!
-//! | event | which timeouts are held, and by whom |
+//! | event | hold |
 //! |---|---|
-//! | restore of the queue | all, by the restore as it writes the rows |
-//! | restore or rollback of `orders` | all, by the command before the older rows appear |
-//! | rollback of the queue | all, also those that it brings back |
-//! | promotion | all, before the cluster accepts writes |
-//! | recovery from a lost quorum | those of earlier checkouts, by the first node or worker that learns of it |
+//! | restore of the queue | The restore holds all timeouts as it writes the rows. |
+//! | restore or rollback of `orders` | The command holds all timeouts before the older rows appear. |
+//! | rollback of the queue | The command holds all timeouts, including the restored ones. |
+//! | promotion | The promotion holds all timeouts before the cluster accepts writes. |
+//! | recovery from a lost quorum | The first node or worker that notices it holds the earlier timeouts. |
 
 use std::time::Duration;
 

@@ -26,7 +26,7 @@ use super::routing::{Context, RoutePolicy, Routed, copies_may_answer};
 use super::selection::PageSelection;
 use super::source_age::learn_source_age;
 
-/// A replica on a slow disk seldom lags by more than this.
+/// The lag that the router expects of a replica on a slow disk. Reads with a smaller maximum age go to the leader.
 const SLOW_REPLICA_LAG: Duration = Duration::from_secs(2);
 
 impl Router {

@@ -146,8 +146,8 @@ async fn scan(member: &Member, shard: &Shard, history_ms: Option<u64>) -> Result
     Ok(ShardMeasurement { bytes, history_ms, epoch: state.epoch, version, file_bytes, valid_until })
 }
 
-/// Surveys the next versions from `start`. Also returns the bytes that count: with a `horizon`, those of the old
-/// versions that reads from there on can see, and otherwise those of the current rows.
+/// Surveys the next versions from `start`. Also returns the bytes that the quota counts. Without a `horizon`,
+/// it counts the current rows. With one, it counts the old versions that are still readable at or after the horizon.
 fn measure_step(
     reader: &dyn Reader,
     start: &[u8],

@@ -43,7 +43,7 @@ impl SavedLine {
     }
 }
 
-/// Reads a whole file, and sorts its writes by their orders.
+/// Reads the file of a rejoin, and groups its writes by the order that they belong to.
 ///
 /// Errors: `INVALID_REQUEST` if the file cannot be read, or lacks lines. A part could have an order without its payment.
 pub fn read_losses(path: &Path) -> Result<SortedLosses> {
