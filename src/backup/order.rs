@@ -10,6 +10,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use crate::manifest::Backup;
+use crate::time;
 
 /// File times count as original only if the first backup was written at most this long after the newest version in
 /// the place, in milliseconds. A later copy has later times.
@@ -53,6 +54,18 @@ fn move_lagging_mirrors(all: &mut [Backup]) {
         let newer = all[..at].iter().rev().take_while(is_newer).count();
         all[at - newer..=at].rotate_right(1);
     }
+}
+
+/// The newest backup of a cluster that has taken over from the cluster of the last one. An old primary cannot know of a
+/// promotion until it is fenced, so its later backups may lack all writes since.
+pub fn of_successor<'a>(all: &[&'a Backup]) -> Option<&'a Backup> {
+    let own_since = |backup: &Backup| time::parse_version(backup.manifest.history_from.as_deref()?).ok();
+    let (last, earlier) = all.split_last().filter(|(last, _)| !last.manifest.of_mirror)?;
+
+    // A cluster that appears only after the takeover is a new one, such as the target of a restore.
+    let first = earlier.iter().position(|backup| backup.manifest.cluster == last.manifest.cluster)?;
+    let other = earlier[first..].iter().rfind(|backup| backup.manifest.cluster != last.manifest.cluster)?;
+    (own_since(other) > own_since(last)).then_some(*other)
 }
 
 /// The order by version. Folders of the same version differ by a number, which grows in length.

@@ -101,7 +101,12 @@ impl Restore<'_> {
         backups: &'b Backups,
         request: &'a RestoreRequest,
     ) -> BoxFuture<'a, Result<RestorePlan<'b>>> {
-        Box::pin(self.plan_or_advise(backups, request))
+        Box::pin(async move {
+            if request.as_of.is_none() {
+                state::check_one_primary(backups)?;
+            }
+            self.plan_or_advise(backups, request).await
+        })
     }
 
     /// Plans a restore. If the backup cannot be read, the error names the last one that can.
@@ -166,7 +171,7 @@ impl Restore<'_> {
 
     /// Restores the newest backup into an empty cluster, and compares all rows and rules with the backup.
     pub async fn drill(&self, backups: &Backups) -> Result<Restored> {
-        let plan = self.prepare(backups, &RestoreRequest::default()).await?;
+        let plan = Box::pin(self.plan_or_advise(backups, &RestoreRequest::default())).await?;
         let mut restored = Restored::of(&plan);
         let ids = Box::pin(self.fill(&plan, &mut restored)).await?;
 

@@ -15,7 +15,7 @@ use crate::error::{BackupError, Cause, Result};
 use crate::listing::{Backups, none_in};
 use crate::manifest::{Backup, TableEntry, TableSettings, ViewEntry};
 use crate::place::Place;
-use crate::time;
+use crate::{order, time};
 
 /// The tables and views at a moment.
 pub struct StateAtMoment<'a> {
@@ -66,6 +66,22 @@ pub enum RowCoverage<'a> {
 /// The time of a backup, as `backup list` shows it.
 pub fn time_of(backup: &Backup) -> String {
     time::show_time_ms(backup.time_ms())
+}
+
+/// Refuses to choose between the backups of a promoted cluster and the later ones of its old primary.
+pub fn check_one_primary(backups: &Backups) -> Result<()> {
+    let all: Vec<&Backup> = backups.iter().collect();
+    let Some((promoted, last)) = order::of_successor(&all).zip(all.last()) else { return Ok(()) };
+
+    let message = format!(
+        "the last backup is of cluster {}, but the promoted cluster {} has taken over from it: add --as-of {} for the \
+         promoted cluster's newest backup, or --as-of {} for the last one",
+        last.manifest.cluster,
+        promoted.manifest.cluster,
+        time_of(promoted),
+        time_of(last)
+    );
+    Err(BackupError::new(Cause::Refused, message))
 }
 
 /// Whether a view was being built to replace another one when the backup was taken.
