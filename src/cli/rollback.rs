@@ -24,7 +24,7 @@ const EXPIRED: &str = "the value of that moment has expired";
 /// into one batch; otherwise each key changes on its own. With --tag, --prefix or --all, a key that is written after its
 /// comparison keeps its value, and the command exits with 3. After an interruption, run the same command again.
 ///
-/// With --prefix or --all, a rollback of the orders or their timeouts makes the timeouts wait: see `trivet order expire`.
+/// With --prefix or --all, a rollback of the orders or their queue holds the timeouts: see `trivet order expire`.
 #[derive(Clone, Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("keys").required(true))]
 #[command(
@@ -103,10 +103,24 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         let advice = "some keys may be rolled back already: remove the cause, and run the same command again";
         Stop { message: format!("{}\n{advice}", stop.message), ..stop }
     })?;
-    if holds_timeouts && let Some(note) = held_timeouts_note(&client).await {
-        eprintln!("note: {note}");
+    if holds_timeouts {
+        add_missing_timeouts(&client).await?;
     }
     show(&report, global)
+}
+
+/// Gives held timeouts to the checkouts that the rollback has left without one, and says how to release them.
+async fn add_missing_timeouts(client: &Client) -> Ended<()> {
+    let orders = Orders::new(client.clone());
+    if let Err(error) = TimeoutHold::new(&orders)?.add_missing().await {
+        eprintln!(
+            "warning: unpaid checkouts may lack their timeouts until you run `trivet order expire --release`: {error}"
+        );
+    }
+    if let Some(note) = held_timeouts_note(client).await {
+        eprintln!("note: {note}");
+    }
+    Ok(())
 }
 
 /// Holds the timeouts of checkouts, and returns the rollback that leaves them held.

@@ -86,6 +86,7 @@ impl Restore<'_> {
             };
             error.advise(format!("\n{advice}"))
         })?;
+        self.add_missing_timeouts(plan).await;
 
         if !replaces {
             let waited = self.wait_for_views(plan, |names| &names.name).await;

@@ -28,10 +28,13 @@ pub fn hold(row: &mut Row) {
     }
 }
 
+fn restores(plan: &RestorePlan<'_>, name: &str) -> bool {
+    plan.tables.iter().any(|table| table.names.name == name)
+}
+
 /// Whether the restored orders will meet the timeouts that the cluster has now.
 fn keeps_timeouts(plan: &RestorePlan<'_>) -> bool {
-    let restores = |name: &str| plan.tables.iter().any(|table| table.names.name == name);
-    restores(ORDERS) && !restores(TIMEOUTS_TABLE)
+    restores(plan, ORDERS) && !restores(plan, TIMEOUTS_TABLE)
 }
 
 impl Restore<'_> {
@@ -80,6 +83,22 @@ impl Restore<'_> {
             // The plan has a note about this.
             Err(error) if error.reason == Reason::PermissionDenied => Ok(()),
             held => Ok(held?),
+        }
+    }
+
+    /// Gives the unpaid checkouts held timeouts, if the restore has replaced only the orders or only the queue.
+    pub(super) async fn add_missing_timeouts(&self, plan: &RestorePlan<'_>) {
+        if restores(plan, ORDERS) == restores(plan, TIMEOUTS_TABLE) {
+            return;
+        }
+
+        self.meter.set("looking for checkouts without a timeout".to_owned());
+        let orders = Orders::new(self.client.clone());
+        let added = async { Box::pin(TimeoutHold::new(&orders)?.add_missing()).await };
+        if let Err(error) = added.await {
+            self.meter.note(&format!(
+                "unpaid checkouts may lack their timeouts until you run `trivet order expire --release` ({error})"
+            ));
         }
     }
 }

@@ -133,6 +133,11 @@ pub fn taken(order_id: &str) -> Bytes {
     ["{", order_id, "}/taken"].concat().into()
 }
 
+/// The order id in a key that [`taken`] has made; `None` for all other keys.
+pub fn order_of_taken(key: &[u8]) -> Option<&str> {
+    std::str::from_utf8(key).ok()?.strip_prefix('{')?.strip_suffix("}/taken")
+}
+
 /// Whether a row of the table `orders` is no order: a fence, what a checkout has taken, or a setting of the shop.
 pub fn is_fence(key: &[u8]) -> bool {
     key.first() == Some(&b'{')

@@ -11,6 +11,9 @@
 //! | rollback of the queue | The command holds all timeouts, including the restored ones. |
 //! | promotion | The promotion holds all timeouts before the cluster accepts writes. |
 //! | recovery from a lost quorum | The first node or worker that notices it holds the earlier timeouts. |
+//!
+//! If only one of `orders` and the queue goes back, an unpaid checkout can lack its timeout. The command then adds a held
+//! one. A release looks for such checkouts again, so it also covers an interrupted command and a renamed copy.
 
 use std::time::Duration;
 
@@ -19,6 +22,7 @@ use futures::future::try_join_all;
 use futures::{StreamExt, TryStreamExt, stream};
 use trivet_base::types::{Kind, Reason, Result, ScanBounds, Timestamp};
 
+use super::checkout::timeout_job;
 use super::schema::{ORDERS, TIMEOUTS, TIMEOUTS_TABLE};
 use super::{Orders, keys};
 use crate::queue::{self, Queue};
@@ -51,6 +55,17 @@ impl<'a> TimeoutHold<'a> {
             Err(error) if error.reason == Reason::UnknownTable => Ok(()),
             held => held,
         }
+    }
+
+    /// Adds a held timeout for each unpaid checkout that has none. It scans the table `orders`. A cluster that lacks this
+    /// table or the queue needs no timeouts.
+    pub async fn add_missing(&self) -> Result<()> {
+        let ids = match self.without_timeout().await {
+            Err(error) if error.reason == Reason::UnknownTable => return Ok(()),
+            ids => ids?,
+        };
+        let writes = stream::iter(ids).map(|id: String| self.queue.put_held(timeout_job(&id, Duration::ZERO)));
+        writes.buffer_unordered(WRITES_MAX).try_collect().await
     }
 
     /// Holds the timeouts of the checkouts up to a recovery at this time, once for each recovery. 0 means no recovery.
@@ -96,19 +111,21 @@ impl<'a> TimeoutHold<'a> {
         Ok(count)
     }
 
-    /// The sorted ids of the orders whose timeouts are held, and that still have their stock to return.
+    /// The sorted ids of the orders whose timeouts are held or missing, and that still have their stock to return.
     pub async fn unpaid(&self) -> Result<Vec<String>> {
-        let mut unpaid = Vec::new();
+        let mut unpaid = self.without_timeout().await?;
         for bounds in queue::held_bounds() {
             unpaid.extend(self.checked_out_until(self.jobs_within(bounds).await?, u64::MAX).await?);
         }
         unpaid.sort_unstable();
+        unpaid.dedup();
         Ok(unpaid)
     }
 
     /// Lets all held timeouts run, and returns their number. Those that are overdue are due at once.
     pub async fn release(&self) -> Result<usize> {
         self.notice_recovery().await?;
+        self.add_missing().await?;
 
         let mut released = 0;
         for bounds in queue::held_bounds() {
@@ -157,6 +174,24 @@ impl<'a> TimeoutHold<'a> {
             }
         }
         Ok(())
+    }
+
+    /// The ids of the unpaid checkouts that have no timeout.
+    async fn without_timeout(&self) -> Result<Vec<String>> {
+        let mut scan = self.orders.table(ORDERS).scan(ScanBounds::Prefix(Bytes::from_static(b"{")));
+        let mut found = Vec::new();
+        while let Some(page) = Box::pin(scan.next_page()).await? {
+            let ids = page.body.rows.iter().filter_map(|row| keys::order_of_taken(&row.key));
+            let ids: Vec<String> = ids.map(str::to_owned).collect();
+            if ids.is_empty() {
+                continue;
+            }
+
+            // A timeout that has ended since the scan has removed its row `taken` before.
+            let lacking = self.queue.lacking(ids).await?;
+            found.extend(self.checked_out_until(lacking, u64::MAX).await?);
+        }
+        Ok(found)
     }
 
     /// The ids of the orders that these rows of one lane refer to.

@@ -91,6 +91,33 @@ impl Queue {
         Err(contended())
     }
 
+    /// Stores a held job, unless a waiting or leased job has its key.
+    pub(crate) async fn put_held(&self, new: NewJob) -> Result<()> {
+        let new = new.checked(self.now_ms())?;
+        for _ in 0..CONFLICTS_MAX {
+            let old = self.stored(&new.key).await?;
+            let is_present = old.as_ref().is_some_and(|job| job.state.is_scheduled());
+            if is_present || self.rows.write(holding(old.as_ref(), &new)).await?.applied {
+                return Ok(());
+            }
+        }
+        Err(contended())
+    }
+
+    /// Those of these keys that no waiting, leased or held job has.
+    pub(crate) async fn lacking(&self, keys: Vec<String>) -> Result<Vec<String>> {
+        let found = self.rows.get_all(keys.iter().map(|key| rows::job_key(key)).collect()).await?;
+
+        let mut lacking = Vec::new();
+        for (key, row) in keys.into_iter().zip(found) {
+            let job = row.map(|row| rows::decode(&key, row)).transpose()?;
+            if !job.is_some_and(|job| job.state.is_scheduled()) {
+                lacking.push(key);
+            }
+        }
+        Ok(lacking)
+    }
+
     /// Whether the job with this key is held.
     pub(crate) async fn is_held(&self, key: &str) -> Result<bool> {
         Ok(self.rows.get(key_of_hold(key)).await?.is_some())

@@ -171,6 +171,65 @@ async fn restores_and_rollbacks_hold_the_timeouts_of_the_orders_that_they_bring_
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice mirror"]
+async fn an_unpaid_order_gets_a_timeout_if_only_the_orders_or_only_their_queue_go_back() {
+    let shop = &Region::new("shop", Cluster::unstarted(1)).await;
+    open_shop(shop);
+    let id = &buy(shop, "cart");
+    shop.run("backup place").ok();
+    let before = shop.run("snapshot").ok();
+    let going_back = |table: &str| {
+        [format!("restore place --replace --table {table}"), format!("rollback {table} --all --to {}", before.trim())]
+    };
+
+    // A restore replaces the history, so the rollback comes first.
+    for (number, command) in going_back("orders").iter().rev().enumerate() {
+        expire(shop, id).await;
+        shop.run(command).ok();
+        await_problem(shop, true).await;
+        assert_held(shop, id, &format!("orders-{number}")).await;
+        shop.run("order expire --release").ok();
+    }
+    expire(shop, id).await;
+
+    for (number, command) in going_back("queue.order_timeouts").iter().rev().enumerate() {
+        let later = &buy(shop, &format!("later-{number}"));
+        shop.run(command).ok();
+        assert_held(shop, later, &format!("queue-{number}")).await;
+        shop.run("order expire --release").ok();
+        expire(shop, later).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn a_restore_does_not_choose_between_a_promoted_cluster_and_its_unfenced_primary() {
+    let mut pair = Pair::mirrored(1).await;
+    let Pair { east, west } = &mut pair;
+    let place = east.cluster.root().join("place").display().to_string();
+    let backup = format!("backup {place} --table t");
+    east.run("put t price 1").ok();
+    east.run(&backup).ok();
+    west.catch_up();
+    west.kill_runner();
+
+    west.run("mirror promote --accept-loss").ok();
+    west.run("put t price 2").ok();
+    west.run(&backup).ok();
+    east.run(&backup).ok();
+
+    let restore = format!("restore {place} --table t=copy");
+    let refused = west.run(&restore);
+    assert!(refused.code != 0 && refused.err.contains("has taken over"), "{refused:?}");
+    let time = refused.err.split("--as-of ").nth(1).and_then(|rest| rest.split(' ').next()).expect("a time");
+    west.run(&format!("{restore} --as-of {time}")).ok();
+    assert_eq!(west.run("get copy price").ok().trim(), "2");
+
+    west.run(&backup).ok();
+    west.run(&format!("restore {place} --table t=newest")).ok();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
 async fn the_nodes_of_a_restored_cluster_run_only_new_timeouts_and_a_drill_passes() {
     let Pair { east, west } = &Pair::idle(Cluster::unstarted(1), Cluster::unstarted(1)).await;
     open_shop(east);
