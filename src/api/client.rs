@@ -43,12 +43,13 @@ pub mod client {
 pub mod orders {
     pub use trivet_client::orders::{
         ARCHIVE_LIMIT_DEFAULT, ARCHIVE_LIMIT_MAX, Amount, ArchiveParams, Archived, CHANGES_BYTES_MAX,
-        CHECKOUT_JOBS_MAX, CHECKOUT_PRODUCTS_MAX, CREDIT_FIELD, Change, CheckedOut, Checkout, CheckoutJob, Created,
-        EDGES, Expired, Found, ID_BYTES_MAX, IMPORT_DOCUMENTS_MAX, ITEM_FIELDS_BYTES_MAX, ITEMS_MAX, Imported, Item,
-        ListParams, Listed, ListedOrder, Move, Moved, NAME_BYTES_MAX, NOTE_BYTES_MAX, NewOrder, OWN_FIELDS_BYTES_MAX,
-        Order, Orders, OwnFields, PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, PAY_WITHIN_DEFAULT, Product, QUANTITY_MAX,
-        REFUNDS_MAX, ReadParams, STEPS_MAX, Status, Step, StepRule, Steps, Submission, TOTALS_ORDERS_MAX, Totals,
-        TransitionParams, Update, Updated, UserStats, Way, allowed, key_for, new_request_id,
+        CHECKOUT_JOBS_MAX, CHECKOUT_PRODUCTS_MAX, CREDIT_FIELD, CURRENCY_FIELD, Change, CheckedOut, Checkout,
+        CheckoutJob, Created, CurrencyTotals, EDGES, EraseParams, Erased, Expired, Found, ID_BYTES_MAX,
+        IMPORT_DOCUMENTS_MAX, ITEM_FIELDS_BYTES_MAX, ITEMS_MAX, Imported, Item, ListParams, Listed, ListedOrder, Move,
+        Moved, NAME_BYTES_MAX, NOTE_BYTES_MAX, NewOrder, OWN_FIELDS_BYTES_MAX, Order, OrderPage, Orders, OwnFields,
+        PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, PAY_WITHIN_DEFAULT, PageParams, Product, QUANTITY_MAX, REFUNDS_MAX,
+        ReadParams, STEPS_MAX, Selection, Status, Step, StepRule, Steps, Submission, TOTALS_ORDERS_MAX, Totals,
+        TransitionParams, Update, UpdateJob, Updated, UserStats, Way, allowed, key_for, new_request_id,
     };
 
     #[doc(hidden)]
@@ -59,9 +60,9 @@ pub mod orders {
     /// See [`trivet_client::orders::schema`] for the full description.
     pub mod schema {
         pub use trivet_client::orders::schema::{
-            ARCHIVE_BY_USER, CHECKOUT_TABLES, Made, ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, PRODUCT_BASE,
-            PRODUCT_PRICE, PRODUCT_SPEC, PRODUCT_STOCK, PRODUCTS, SetUp, TABLES, TIMEOUTS, USER_BALANCES, USER_STATS,
-            VIEWS, check_views, set_up,
+            ARCHIVE_BY_USER, CHECKOUT_TABLES, INDEX_BY_STATUS, INDEX_BY_TIME, Made, ORDER_KEYS, ORDERS, ORDERS_ARCHIVE,
+            ORDERS_BY_USER, PRODUCT_BASE, PRODUCT_PRICE, PRODUCT_SPEC, PRODUCT_STOCK, PRODUCTS, SetUp, TABLES,
+            TIMEOUTS, USER_BALANCES, USER_STATS, VIEWS, check_views, set_up,
         };
     }
 }

@@ -31,6 +31,10 @@ responses!(
     StepsResponse,
     GetOrderResponse,
     ListUserOrdersResponse,
+    ListOrdersResponse,
+    CountOrdersResponse,
+    ExportOrdersResponse,
+    EraseUserResponse,
     UserStatsResponse,
     ArchiveResponse,
     GetProductResponse

@@ -104,7 +104,7 @@ async fn every_node_serves_orders_to_plain_grpc_clients() {
     {
         let moved = orders(&cluster, node).transition(step(&id, to, &format!("s-{number}"))).await.expect("allowed");
         assert!(moved.into_inner().header.expect("a header").as_of > created.version);
-        let question = GetOrderRequest { order_id: id.clone(), level: None };
+        let question = GetOrderRequest { order_id: id.clone(), level: None, ..Default::default() };
         let found = orders(&cluster, node % 3 + 1).get_order(question).await.expect("found").into_inner();
         assert_eq!(found.order.expect("an order").status(), to, "read through the next node");
     }
@@ -114,7 +114,7 @@ async fn every_node_serves_orders_to_plain_grpc_clients() {
     refused(orders(&cluster, 1).create_order(submission("r-3", "cart-3", "-6")).await, "INVALID_REQUEST");
     refused(orders(&cluster, 2).transition(step(&id, OrderStatus::Paid, "s-9")).await, "PRECONDITION_FAILED");
     refused(orders(&cluster, 2).transition(step(&id, OrderStatus::Unspecified, "s-9")).await, "INVALID_REQUEST");
-    let question = GetOrderRequest { order_id: "o-none".into(), level: None };
+    let question = GetOrderRequest { order_id: "o-none".into(), level: None, ..Default::default() };
     refused(orders(&cluster, 3).get_order(question).await, "UNKNOWN_DOCUMENT");
 }
 

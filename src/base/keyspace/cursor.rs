@@ -26,7 +26,7 @@ pub struct ScanCursor {
 }
 
 impl ScanCursor {
-    /// Encodes the cursor for the client. The bytes are valid only for this scan.
+    /// Encodes the cursor for the client. The bytes are valid only for this scan, in either direction.
     pub fn encode(&self, layout: &Layout, bounds: &ScanBounds, reverse: bool) -> Bytes {
         let mut out = Vec::with_capacity(9 + self.next.len());
         out.put_u8(FORMAT);
@@ -55,8 +55,10 @@ impl ScanCursor {
         let Some((scan, next)) = body.split_first_chunk::<4>() else {
             return refuse("is too short");
         };
-        if u32::from_be_bytes(*scan) != fingerprint(layout, bounds, reverse) {
-            return refuse("belongs to a scan of another table, of other bounds or in the other direction");
+        // A cursor lies between two keys, so a scan can turn around there.
+        let is_of = |reverse| u32::from_be_bytes(*scan) == fingerprint(layout, bounds, reverse);
+        if !is_of(reverse) && !is_of(!reverse) {
+            return refuse("belongs to a scan of another table or of other bounds");
         }
 
         let next = CursorCut::split_off(next).map_or(next, |(key, _)| key);

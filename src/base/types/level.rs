@@ -87,6 +87,8 @@ impl Level {
     pub const LIST_FILTERS: Level = Level(5);
     /// Rules can limit the bytes of the old versions of tables.
     pub const HISTORY_QUOTAS: Level = Level(5);
+    /// From this level on, all nodes know currencies, revisions, jobs in updates, the effects of steps, and erasure.
+    pub const MERCHANT_ORDERS: Level = Level(5);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::OWNERS;
 

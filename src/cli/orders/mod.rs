@@ -1,8 +1,10 @@
 //! The subcommands of `trivet order` that write: setup, create, transition, archive. The others are in `checkout`,
-//! `import`, `read` and `update`.
+//! `erase`, `import`, `list`, `read` and `update`.
 
 mod checkout;
+mod erase;
 mod import;
+mod list;
 mod read;
 mod render;
 mod update;
@@ -13,8 +15,8 @@ use clap::Subcommand;
 use trivet_base::runtime::random_u64;
 use trivet_base::types::{Answer, Kind, Timestamp};
 use trivet_client::orders::schema::{self, ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, SetUp};
-use trivet_client::orders::{ARCHIVE_LIMIT_MAX, Amount, ArchiveParams, Archived, Item, Move, NewOrder, Orders, Status};
-use trivet_client::orders::{Created, OwnFields, PLAUSIBLE_TIMES_MS, Submission, TransitionParams, new_request_id};
+use trivet_client::orders::{ARCHIVE_LIMIT_MAX, Amount, ArchiveParams, Archived, Item, NewOrder, Orders, Status};
+use trivet_client::orders::{Created, OwnFields, PLAUSIBLE_TIMES_MS, Submission, Update, new_request_id};
 
 pub use self::checkout::held_timeouts_note;
 use crate::common::exit::{Ended, Exit, Stop};
@@ -37,9 +39,11 @@ pub enum Verb {
     Steps(update::StepsArgs),
     Get(read::Get),
     Trace(read::Trace),
-    List(read::List),
+    List(list::Args),
+    Export(list::Export),
     Stats(read::Stats),
     Archive(Archive),
+    Erase(erase::Args),
     Product(read::Product),
 }
 
@@ -60,6 +64,9 @@ pub struct Setup {
     /// Also create the view orders_archive_by_user, for `order stats --with-archived`
     #[arg(long)]
     archived_stats: bool,
+    /// Also create two views with which `order list` needs no scan to list or count the orders of all users
+    #[arg(long)]
+    index: bool,
     /// Show what would be created; create nothing
     #[arg(long)]
     dry_run: bool,
@@ -93,9 +100,15 @@ pub struct Create {
     /// Total amount: a decimal number with at most two decimal places
     #[arg(long, value_name = "AMOUNT", value_parser = parse_amount, allow_negative_numbers = true)]
     amount: Amount,
+    /// Currency of all amounts of the order, such as EUR; totals keep currencies apart
+    #[arg(long, value_name = "CODE")]
+    currency: Option<String>,
     /// An item, with its quantity [default: 1] and unit price; may be repeated
     #[arg(long = "item", value_name = "PRODUCT[:QUANTITY[:PRICE]]", value_parser = parse_item)]
     items: Vec<Item>,
+    /// The product of an --item that has no stock, such as shipping; may be repeated
+    #[arg(long, value_name = "PRODUCT")]
+    no_stock: Vec<String>,
     /// When the order was placed, such as 2026-01-31T12:00:00Z, or seconds or milliseconds since 1970 [default: now]
     #[arg(long, value_name = "TIME", value_parser = parse_created)]
     created: Option<u64>,
@@ -119,6 +132,16 @@ impl Create {
         for (index, of_item) in self.item_fields.into_iter().enumerate() {
             fields = fields.with_item(index, of_item);
         }
+        if let Some(currency) = &self.currency {
+            fields = fields.with_currency(currency);
+        }
+
+        if let Some(product) = self.no_stock.iter().find(|id| self.items.iter().all(|item| item.product_id != **id)) {
+            return Err(Stop::usage(format!("--no-stock names {product:?}, but no --item has this product: add one")));
+        }
+        for (index, _) in self.items.iter().enumerate().filter(|(_, item)| self.no_stock.contains(&item.product_id)) {
+            fields = fields.without_stock(index);
+        }
 
         let submission = Submission {
             business_key: self.key,
@@ -135,7 +158,7 @@ impl Create {
 /// The own fields of an order.
 #[derive(Clone, Debug, clap::Args)]
 struct FieldArgs {
-    /// A field of your own with a text, such as currency=EUR; may be repeated
+    /// A field of your own with a text, such as tracking=JD0146; may be repeated
     #[arg(long = "field", value_name = "NAME=TEXT", value_parser = parse_field)]
     texts: Vec<(String, String)>,
     /// Fields of your own with any values, as one JSON object
@@ -189,9 +212,23 @@ struct ChangeArgs {
     /// Apply the change only if the order is still at this version
     #[arg(long, value_name = "VERSION", value_parser = time::parse_version)]
     if_version: Option<Timestamp>,
+    /// Apply the change only if the order is still at this revision, which the JSON of `order list` has too
+    #[arg(long, value_name = "N")]
+    if_revision: Option<u32>,
     /// Id of this request; repeat the command with the same id to retry it safely [default: a new id]
     #[arg(long, value_name = "ID")]
     request: Option<String>,
+}
+
+impl ChangeArgs {
+    /// An update that has these options, and changes nothing yet.
+    fn into_update(self, order_id: &str) -> Update {
+        let mut update = Update::new(order_id, &request_id(self.request), &self.who);
+        update.note = self.note;
+        update.if_version = self.if_version;
+        update.if_revision = self.if_revision;
+        update
+    }
 }
 
 /// Archives closed orders (completed, cancelled or refunded) that have not changed recently.
@@ -219,7 +256,8 @@ fn parse_amount(text: &str) -> Result<Amount, String> {
 }
 
 fn parse_field(text: &str) -> Result<(String, String), String> {
-    let (name, value) = text.split_once('=').ok_or("write a name, an equals sign and a text, such as currency=EUR")?;
+    let (name, value) =
+        text.split_once('=').ok_or("write a name, an equals sign and a text, such as tracking=JD0146")?;
     Ok((name.to_owned(), value.to_owned()))
 }
 
@@ -272,9 +310,11 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Steps(args) => update::steps(args, global).await,
         Verb::Get(args) => read::get(args, global).await,
         Verb::Trace(args) => read::trace(args, global).await,
-        Verb::List(args) => read::list(args, global).await,
+        Verb::List(args) => list::run(args, global).await,
+        Verb::Export(args) => list::export(args, global).await,
         Verb::Stats(args) => read::stats(args, global).await,
         Verb::Archive(args) => archive(args, global).await,
+        Verb::Erase(args) => erase::run(args, global).await,
         Verb::Product(args) => read::product(args, global).await,
     }
 }
@@ -290,6 +330,7 @@ async fn setup(args: Setup, global: &Global) -> Ended {
         dry_run: args.dry_run,
         checkout: args.checkout,
         archived_stats: args.archived_stats,
+        index: args.index,
     };
     let made = schema::set_up(&global.connect().await?, &params).await?;
 
@@ -346,11 +387,8 @@ fn say_created(answer: &Answer<Created>, global: &Global) -> Ended {
 }
 
 async fn transition(args: Transition, global: &Global) -> Ended {
-    let ChangeArgs { who, note, if_version, request } = args.change;
-    let id = request_id(request);
-    let step = Move { to: args.to, who, note, request_id: id.clone() };
-    let params = TransitionParams { order_id: args.order, step, if_version };
-    let answer = with_request(connect(global).await?.transition(&params).await, &id)?;
+    let update = args.change.into_update(&args.order).moving_to(args.to.as_str());
+    let answer = with_request(connect(global).await?.transition_by(&update).await, &update.request_id)?;
 
     if global.json() {
         say!("{}", render::moved_json(&answer)?);

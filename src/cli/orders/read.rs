@@ -1,18 +1,17 @@
-//! The subcommands of `trivet order` that read: get, trace, list, stats, product.
+//! The subcommands of `trivet order` that read: get, trace, stats, product.
 
 use std::time::Duration;
 
 use trivet_base::types::{ReadLevel, Reason};
+use trivet_client::orders::Orders;
 use trivet_client::orders::schema::{self, ARCHIVE_BY_USER, ORDERS_BY_USER, PRODUCTS, USER_STATS};
-use trivet_client::orders::{ListParams, Orders, PAGE_SIZE_MAX, Status};
 
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::levels::parse_level;
-use crate::common::{text, time};
+use crate::common::time;
 
-const LIMIT_DEFAULT: u64 = 50;
 /// Longest wait for the definition of a view.
 const DEFINITION_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -21,7 +20,7 @@ const DEFINITION_TIMEOUT: Duration = Duration::from_secs(2);
 pub struct Freshness {
     /// How fresh the data must be: linearizable, any, max-age=DURATION or at-least=VERSION (from an earlier answer)
     #[arg(long, value_name = "LEVEL", default_value = "linearizable", value_parser = parse_level)]
-    level: ReadLevel,
+    pub level: ReadLevel,
     /// Fail if the answer may be further than this behind the database or topic that feeds it through a link
     #[arg(long, value_name = "AGE", value_parser = time::parse_duration)]
     max_source_age: Option<Duration>,
@@ -29,17 +28,25 @@ pub struct Freshness {
 
 /// Shows an order, live or archived. Exits with 3 if it does not exist.
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Examples:\n  trivet order get o-9z3k\n  trivet order get o-9z3k -o json --level any")]
+#[command(
+    after_help = "Examples:\n  trivet order get o-9z3k\n  trivet order get --key cart-17\n  trivet order get o-9z3k -o json --level any"
+)]
+#[command(group = clap::ArgGroup::new("which").required(true))]
+#[command(override_usage = "trivet order get [OPTIONS] <ORDER|--key KEY>")]
 pub struct Get {
     /// Id of the order
-    order: String,
+    #[arg(group = "which")]
+    order: Option<String>,
+    /// Business key of the order, in place of its id
+    #[arg(long, value_name = "KEY", group = "which")]
+    key: Option<String>,
     #[command(flatten)]
     freshness: Freshness,
 }
 
 /// Shows the trace of an order: every status change, with who made it and why.
 ///
-/// A second table shows its named steps, partial refunds and changes of fields. As JSON, `order get` has these.
+/// A second table shows its updates, such as named steps and partial refunds. As JSON, `order get` has these.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet order trace o-9z3k")]
 pub struct Trace {
@@ -49,37 +56,9 @@ pub struct Trace {
     freshness: Freshness,
 }
 
-/// Lists a user's orders, newest first, from the view orders_by_user.
-///
-/// By default, the list includes every order that was created or changed before. With --level at-least=VERSION, it is
-/// only certain to include the write that printed this version, and the command responds sooner.
-#[derive(Clone, Debug, clap::Args)]
-#[command(
-    after_help = "Examples:\n  trivet order list 42\n  trivet order list 42 --status paid --status shipped --limit 10\n  trivet order list 42 --level at-least=117637120008060935 -o json"
-)]
-pub struct List {
-    /// Id of the user
-    user: String,
-    /// Only orders in this status; may be repeated
-    #[arg(long, value_name = "STATUS", value_parser = super::parse_status)]
-    status: Vec<Status>,
-    /// Only orders created at or after this time: 2026-01-31T12:00:00Z, or a day in UTC such as 2026-01-31
-    #[arg(long, value_name = "TIME", value_parser = time::parse_moment_ms)]
-    since: Option<u64>,
-    /// Only orders created before this time, or before this day begins
-    #[arg(long, value_name = "TIME", value_parser = time::parse_moment_ms)]
-    until: Option<u64>,
-    /// Maximum number of orders to show
-    #[arg(long, value_name = "N", default_value_t = LIMIT_DEFAULT, value_parser = clap::value_parser!(u64).range(1..))]
-    limit: u64,
-    /// Continue after the page that printed this token
-    #[arg(long, value_name = "TOKEN")]
-    page: Option<String>,
-    #[command(flatten)]
-    freshness: Freshness,
-}
-
 /// Shows the number and total amount of a user's orders, without cancelled and refunded ones, from the view user_stats.
+///
+/// If orders name a currency, each currency has its own total.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet order stats 42 --level max-age=5s")]
 pub struct Stats {
@@ -109,7 +88,7 @@ pub struct Product {
 }
 
 /// Connects to the cluster to read a view. Refuses a view that would give wrong answers.
-async fn connect_for_view(global: &Global, freshness: &Freshness, views: &[&str]) -> Ended<Orders> {
+pub async fn connect_for_view(global: &Global, freshness: &Freshness, views: &[&str]) -> Ended<Orders> {
     let client = global.connect().await?;
     match schema::check_views(&client.admin().within(DEFINITION_TIMEOUT), views).await {
         Err(error) if error.reason == Reason::TableExists => Err(Stop::error(error.message)),
@@ -121,7 +100,11 @@ async fn connect_for_view(global: &Global, freshness: &Freshness, views: &[&str]
 /// Runs `order get`.
 pub async fn get(args: Get, global: &Global) -> Ended {
     let orders = super::connect(global).await?.max_source_age(args.freshness.max_source_age);
-    let answer = orders.get(&args.order, args.freshness.level).await?;
+    let answer = match args.key {
+        Some(key) => orders.get_by_key(&key, args.freshness.level).await?,
+        None => orders.get(&args.order.unwrap_or_default(), args.freshness.level).await?,
+    };
+
     if global.json() {
         say!("{}", render::found_json(&answer)?);
     } else {
@@ -139,55 +122,6 @@ pub async fn trace(args: Trace, global: &Global) -> Ended {
     }
     if !global.json() {
         say_text!("{}", render::trace(&answer.body.order));
-    }
-    Ok(Exit::Ok)
-}
-
-/// Runs `order list`.
-pub async fn list(args: List, global: &Global) -> Ended {
-    let orders = connect_for_view(global, &args.freshness, &[ORDERS_BY_USER]).await?;
-    let mut params = ListParams {
-        user_id: args.user,
-        statuses: args.status,
-        since_ms: args.since,
-        until_ms: args.until,
-        page_token: args.page.as_deref().map(text::unhex).transpose().map_err(Stop::usage)?,
-        level: args.freshness.level,
-        ..ListParams::default()
-    };
-
-    let mut shown = 0;
-    let mut unreadable = 0;
-    loop {
-        params.page_size = u32::try_from(args.limit - shown).unwrap_or(PAGE_SIZE_MAX).min(PAGE_SIZE_MAX);
-        let answer = orders.list(&params).await?;
-        if global.json() {
-            say_text!("{}", render::listed_json(&answer)?);
-        } else {
-            say_text!("{}", render::listed(&answer, shown == 0));
-        }
-
-        shown += answer.body.orders.len() as u64;
-        unreadable += answer.body.unreadable;
-        params.page_token.clone_from(&answer.body.page_token);
-        let Some(token) = &params.page_token else {
-            if !global.json() {
-                say!("{}, {}", text::count(shown, "order"), render::age(&answer.header));
-            }
-            break;
-        };
-        if shown >= args.limit {
-            eprintln!("there may be more orders; continue with --page {}", text::hex(token));
-            break;
-        }
-    }
-
-    if unreadable > 0 {
-        eprintln!(
-            "skipped {} with missing or invalid fields: `trivet scan {ORDERS_BY_USER} --tag USER` shows the rows; \
-             correct their documents in the table orders",
-            text::count(unreadable, "order")
-        );
     }
     Ok(Exit::Ok)
 }

@@ -6,8 +6,10 @@ use serde::Serialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 use trivet_base::types::{Answer, Header};
-use trivet_client::orders::schema::{ARCHIVE_BY_USER, Made, VIEWS};
-use trivet_client::orders::{Archived, Created, Found, Listed, Moved, Order, Product, Step, Steps, Totals, Updated};
+use trivet_client::orders::schema::{self, Made};
+use trivet_client::orders::{
+    Archived, Created, CurrencyTotals, Found, Listed, Moved, Order, OrderPage, Product, Step, Steps, Totals, Updated,
+};
 
 use crate::common::exit::{Ended, Stop};
 use crate::common::text;
@@ -19,6 +21,7 @@ use crate::render::{Table, header_json};
 struct OrderJson<'a> {
     order: &'a Order,
     version: String,
+    revision: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
     archived: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -35,6 +38,7 @@ impl<'a> OrderJson<'a> {
         OrderJson {
             order: &found.order,
             version: found.version.to_string(),
+            revision: found.order.revision(),
             archived: Some(found.archived),
             duplicate: None,
             step: None,
@@ -76,7 +80,9 @@ pub fn steps(steps: &Steps) -> String {
     let mut lines = String::new();
     for (name, rule) in steps.iter() {
         let status = rule.status.map(|status| format!("status = \"{status}\", ")).unwrap_or_default();
-        lines.push_str(&format!("{name} = {{ {status}after = {:?} }}\n", Vec::from_iter(&rule.after)));
+        let ends = if rule.ends_timeout { ", ends_timeout = true" } else { "" };
+        let returns = if rule.returns_stock { ", returns_stock = true" } else { "" };
+        lines.push_str(&format!("{name} = {{ {status}after = {:?}{ends}{returns} }}\n", Vec::from_iter(&rule.after)));
     }
     if lines.is_empty() { "# The shop has no named steps.\n".to_owned() } else { lines }
 }
@@ -88,6 +94,7 @@ pub fn listed_json(answer: &Answer<Listed>) -> Ended<String> {
         let order_json = OrderJson {
             order: &listed.order,
             version: listed.version.to_string(),
+            revision: listed.order.revision(),
             archived: None,
             duplicate: None,
             step: None,
@@ -98,6 +105,12 @@ pub fn listed_json(answer: &Answer<Listed>) -> Ended<String> {
         lines.push('\n');
     }
     Ok(lines)
+}
+
+/// Whole orders of `order list` as JSON, one order per line.
+pub fn page_json(answer: &Answer<OrderPage>) -> Ended<String> {
+    let line = |found| json_text(&OrderJson::new(found, &answer.header)).map(|line| line + "\n");
+    answer.body.orders.iter().map(line).collect()
 }
 
 /// States how old an answer can be.
@@ -127,9 +140,14 @@ fn status_with_step(order: &Order) -> String {
     order.step().map_or_else(|| order.status.to_string(), |step| format!("{}/{}", order.status, shown(&step)))
 }
 
-/// The amount of an order, or that of a credit note with a minus sign.
+/// The amount of an order, or that of a credit note with a minus sign, and its currency.
 fn signed_amount(order: &Order) -> String {
-    order.credit().map_or_else(|| order.amount.to_string(), |credit| format!("-{credit}"))
+    let amount = order.credit().map_or_else(|| order.amount.to_string(), |credit| format!("-{credit}"));
+    in_currency(&amount, order.currency().as_deref())
+}
+
+fn in_currency(amount: &str, currency: Option<&str>) -> String {
+    currency.map_or_else(|| amount.to_owned(), |currency| format!("{amount} {}", shown(currency)))
 }
 
 fn shown(text: &str) -> String {
@@ -148,6 +166,9 @@ pub fn order(answer: &Answer<Found>) -> String {
         (Some(credit), _) => row("credit", credit.to_string()),
         (None, refunded) if refunded.hundredths() == 0 => row("amount", order.amount.to_string()),
         (None, refunded) => row("amount", format!("{} after refunds of {refunded}", order.amount)),
+    }
+    if let Some(currency) = order.currency() {
+        row("currency", shown(&currency));
     }
 
     let fields = order.own_fields();
@@ -189,9 +210,11 @@ pub fn trace(order: &Order) -> String {
 fn changes(order: &Order) -> String {
     let mut table = Table::new(&["time", "to", "refund", "fields", "who", "note", "request"]);
     for change in order.changes() {
+        let user = change.user_id.map(|user_id| format!("user {user_id}"));
+        let jobs = change.jobs.iter().map(|job| format!("job {job}"));
         let cells = [
             show_time_ms(change.at_ms),
-            change.to.unwrap_or_default(),
+            Vec::from_iter(change.to.into_iter().chain(user).chain(jobs)).join(", "),
             change.refund.map(|refund| refund.to_string()).unwrap_or_default(),
             if change.fields.is_empty() { String::new() } else { change.fields.to_string() },
             change.who,
@@ -221,15 +244,41 @@ pub fn listed(answer: &Answer<Listed>, with_header: bool) -> String {
     if answer.body.orders.is_empty() { String::new() } else { table.render() }
 }
 
+/// The orders of several users in `order list`.
+pub fn page(answer: &Answer<OrderPage>) -> String {
+    let mut table = Table::new(&["order", "status", "amount", "items", "created", "user", "key"]);
+    for Found { order, .. } in &answer.body.orders {
+        table.row(vec![
+            order.order_id.clone(),
+            status_with_step(order),
+            signed_amount(order),
+            order.items.len().to_string(),
+            show_time_ms(order.created_ms),
+            shown(&order.user_id),
+            shown(&order.business_key),
+        ]);
+    }
+
+    let count = answer.body.orders.len();
+    let rows = if count == 0 { String::new() } else { table.render() };
+    format!("{rows}{}, {}\n", text::count(count, "order"), age(&answer.header))
+}
+
 /// Output of `order stats` as JSON.
 pub fn stats_json(answer: &Answer<Totals>) -> Value {
     let stats = &answer.body.stats;
+    let currencies = answer.body.currencies.iter().map(|totals| {
+        let CurrencyTotals { currency, orders, spent, credited, net, .. } = totals;
+        json!({"currency": currency, "orders": orders, "spent": spent, "credited": credited, "net": net})
+    });
     json!({
         "user_id": stats.user_id,
         "orders": stats.orders,
         "spent": stats.spent,
         "credited": answer.body.credited,
         "net": answer.body.net(),
+        "currency": answer.body.currency,
+        "currencies": currencies.collect::<Vec<_>>(),
         "first_ms": stats.first_ms,
         "last_ms": stats.last_ms,
         "version": stats.version.map(|version| version.to_string()),
@@ -244,13 +293,21 @@ pub fn stats(answer: &Answer<Totals>) -> String {
     let mut table = Table::new(&[]);
     table.row(vec!["user".to_owned(), shown(&stats.user_id)]);
     table.row(vec!["orders".to_owned(), stats.orders.to_string()]);
-    table.row(vec!["spent".to_owned(), stats.spent.clone()]);
-    if let Some((credited, net)) = answer.body.credited.clone().zip(answer.body.net())
-        && net != stats.spent
-    {
-        table.row(vec!["credited".to_owned(), credited]);
-        table.row(vec!["net".to_owned(), net]);
+
+    let mut sums = |currency: Option<&str>, spent: &str, credited_and_net: Option<(&str, &str)>| {
+        table.row(vec!["spent".to_owned(), in_currency(spent, currency)]);
+        if let Some((credited, net)) = credited_and_net.filter(|(_, net)| *net != spent) {
+            table.row(vec!["credited".to_owned(), in_currency(credited, currency)]);
+            table.row(vec!["net".to_owned(), in_currency(net, currency)]);
+        }
+    };
+    for totals in &answer.body.currencies {
+        sums(totals.currency.as_deref(), &totals.spent, Some((&totals.credited, &totals.net)));
     }
+    if answer.body.currencies.is_empty() {
+        sums(None, &stats.spent, answer.body.credited.as_deref().zip(answer.body.net().as_deref()));
+    }
+
     table.row(vec!["first".to_owned(), moment(stats.first_ms)]);
     table.row(vec!["last".to_owned(), moment(stats.last_ms)]);
     table.row(vec!["answer".to_owned(), age(&answer.header)]);
@@ -333,7 +390,7 @@ pub fn product(answer: &Answer<Product>) -> String {
 }
 
 fn kind(name: &str) -> &'static str {
-    if name == ARCHIVE_BY_USER || VIEWS.iter().any(|(view, _)| *view == name) { "view" } else { "table" }
+    if schema::is_view(name) { "view" } else { "table" }
 }
 
 /// Output of `order setup` as JSON.

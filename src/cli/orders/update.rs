@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use trivet_client::orders::{Amount, Steps, Update};
+use trivet_client::orders::{Amount, Steps, UpdateJob};
 
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
@@ -12,13 +12,13 @@ use crate::common::global::Global;
 /// Maximum size of a file with steps.
 const STEPS_FILE_BYTES_MAX: usize = 1 << 20;
 
-/// Moves an order to a named step, refunds a part of it, or sets fields such as a tracking number.
+/// Moves an order to a named step or another user, refunds a part of it, sets own fields, or puts a job.
 ///
 /// All given changes are made together or not at all, and once for each request id. A null in --fields removes its
 /// field. If the order does not allow the step or the refund, the command exits with 3.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  trivet order update o-9z3k --to packed\n  trivet order update o-9z3k --to shipped --field tracking=JD0146\n  trivet order update o-9z3k --refund 2.50 --request return-81"
+    after_help = "Examples:\n  trivet order update o-9z3k --to packed\n  trivet order update o-9z3k --to shipped --field tracking=JD0146\n  trivet order update o-9z3k --refund 2.50 --request return-81\n  trivet order update o-9z3k --to paid --job pack --job mails/paid=ana@example.org"
 )]
 pub struct Args {
     /// Id of the order
@@ -29,6 +29,12 @@ pub struct Args {
     /// Refund this part of the order's amount
     #[arg(long, value_name = "AMOUNT", value_parser = super::parse_amount, allow_negative_numbers = true)]
     refund: Option<Amount>,
+    /// Move the order to this user, such as the account that a guest has opened
+    #[arg(long, value_name = "USER")]
+    user: Option<String>,
+    /// Put a job whose key is the order id, or ORDER/NAME to put several into one queue; may be repeated
+    #[arg(long = "job", value_name = "QUEUE[/NAME][=BODY]")]
+    jobs: Vec<String>,
     #[command(flatten)]
     fields: super::FieldArgs,
     #[command(flatten)]
@@ -39,7 +45,8 @@ pub struct Args {
 ///
 /// Each step lies within a status, and lists the steps and statuses that it can follow. The file has a line such as
 /// `packed = { status = "paid", after = ["paid"] }` for each step. A line such as `shipped = { after = ["packed"] }`
-/// restricts a status. The command prints the steps in the same form.
+/// restricts a status. `ends_timeout = true` keeps an unpaid order from expiring, and `returns_stock = true` returns the
+/// pieces of its checkout. The command prints the steps in the same form.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:\n  trivet order steps\n  trivet order steps --set steps.toml")]
 pub struct StepsArgs {
@@ -50,14 +57,13 @@ pub struct StepsArgs {
 
 /// Runs `order update`.
 pub async fn run(args: Args, global: &Global) -> Ended {
-    let id = super::request_id(args.change.request);
-    let mut update = Update::new(&args.order, &id, &args.change.who).setting(args.fields.into_fields()?);
+    let mut update = args.change.into_update(&args.order).setting(args.fields.into_fields()?);
     update.to = args.to;
     update.refund = args.refund;
-    update.note = args.change.note;
-    update.if_version = args.change.if_version;
+    update.user_id = args.user;
+    update.jobs = args.jobs.iter().map(|text| parse_job(text)).collect();
 
-    let answer = super::with_request(super::connect(global).await?.update(&update).await, &id)?;
+    let answer = super::with_request(super::connect(global).await?.update(&update).await, &update.request_id)?;
     if global.json() {
         say!("{}", render::updated_json(&answer)?);
     } else {
@@ -65,6 +71,14 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         say!("{label} {}", render::order_line(&answer.body.found));
     }
     Ok(Exit::Ok)
+}
+
+fn parse_job(text: &str) -> UpdateJob {
+    let (place, body) = text.split_once('=').unwrap_or((text, ""));
+    match place.split_once('/') {
+        Some((queue, name)) => UpdateJob::new(queue, body.to_owned()).named(name),
+        None => UpdateJob::new(place, body.to_owned()),
+    }
 }
 
 /// Runs `order steps`.
@@ -102,6 +116,8 @@ mod tests {
     #[test]
     fn printed_steps_can_be_set_again_and_mistyped_ones_are_refused() {
         let some = Steps::default().with_step("packed", Status::Paid, &["paid", "packed"]);
+        let some = some.with_step("sent", Status::AwaitingPayment, &["awaiting_payment"]).ending_timeout_at("sent");
+        let some = some.returning_stock_at("packed");
         for steps in [Steps::default(), some.with_restriction(Status::Shipped, &["packed"])] {
             for text in [render::steps(&steps), render::json_text(&steps).expect("JSON")] {
                 assert_eq!(parse_steps(&text).expect("valid"), steps);

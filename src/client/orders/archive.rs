@@ -119,6 +119,12 @@ pub(super) fn read(value: &[u8]) -> Result<(Order, Timestamp)> {
     Ok((document::decode(ORDERS_ARCHIVE, copy.order.get().as_bytes())?, version_of(&copy)?))
 }
 
+/// A row of the archive with another document of its order.
+pub(super) fn with_document(value: &[u8], order: &[u8]) -> Result<Bytes> {
+    let copy: ArchivedCopy = document::decode(ORDERS_ARCHIVE, value)?;
+    document::encode(&ArchivedCopy { order: document::decode(ORDERS_ARCHIVE, order)?, ..copy })
+}
+
 fn version_of(copy: &ArchivedCopy) -> Result<Timestamp> {
     copy.version.parse().map(Timestamp).map_err(|_| {
         let text = format!("a row of table {ORDERS_ARCHIVE} has no valid version: repair or remove the row");

@@ -2,7 +2,7 @@
 //!
 //! Clients of 0.4.0 parse and rewrite documents themselves, and the views that they create add `amount`. They read no
 //! negative number and no further status, and take the last entry of the trace for the last change of status. But they
-//! keep fields that they do not know. So all of this stands in four such fields, which a plain order lacks:
+//! keep fields that they do not know. So all of this stands in such fields, which a plain order lacks:
 //!
 //! | field | content |
 //! |---|---|
@@ -10,17 +10,22 @@
 //! | `trivet_refunded` | the sum of the partial refunds. Each also lowers `amount`, so every sum of amounts is right |
 //! | `trivet_steps` | the last named step in each status. So a change of the status alone ends the current step |
 //! | `trivet_changes` | the list of [`Change`]s, whose request ids make repeats harmless |
+//! | `trivet_currency` | the currency of all amounts |
+//! | `trivet_stock` | what a named step has done with the stock of the checkout (`stock`) |
+//! | `trivet_erased` | `true` once the user was erased (`erasure`) |
 
 use std::collections::BTreeMap;
 
-use serde::de::DeserializeOwned;
+use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use trivet_base::types::{Error, Reason, Result};
 
 use super::amount::Amount;
 use super::document::{self, Order};
-use super::own_fields::{CHANGES_FIELD, CREDIT_FIELD, OwnFields, REFUNDED_FIELD, SERVICE_FIELDS, STEPS_FIELD};
+use super::own_fields::{
+    CHANGES_FIELD, CREDIT_FIELD, CURRENCY_FIELD, ERASED_FIELD, OwnFields, REFUNDED_FIELD, SERVICE_FIELDS, STEPS_FIELD,
+};
 use super::schema::ORDERS;
 use super::state::Status;
 
@@ -30,7 +35,7 @@ pub const CHANGES_BYTES_MAX: usize = 256 << 10;
 /// The last named step of an order in each status.
 type LastSteps = BTreeMap<Status, String>;
 
-/// A named step, a partial refund or a change of own fields, as the order records it.
+/// An [update](super::Update) that has done more than change the status, as the order records it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Change {
@@ -52,6 +57,15 @@ pub struct Change {
     /// The own fields that were set. A null has removed its field.
     #[serde(default, skip_serializing_if = "OwnFields::is_empty")]
     pub fields: OwnFields,
+    /// The user that the order moved to.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub user_id: Option<String>,
+    /// The user that the order had before that move.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub former_user_id: Option<String>,
+    /// The jobs that were put, each as its queue, or as `QUEUE/NAME`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub jobs: Vec<String>,
     /// The caller that the request id belongs to, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) request_owner: Option<String>,
@@ -68,6 +82,26 @@ impl Order {
         self.service_field(REFUNDED_FIELD).unwrap_or_default()
     }
 
+    /// The currency of all amounts of the order, if it names one.
+    pub fn currency(&self) -> Option<String> {
+        self.service_field(CURRENCY_FIELD).unwrap_or_default()
+    }
+
+    /// Whether the user of the order was [erased](super::Orders::erase).
+    pub fn is_erased(&self) -> bool {
+        self.fields.get(ERASED_FIELD).is_some()
+    }
+
+    /// A number that grows with each change of the order. Unlike the version, it is the same in a list, so a listed order
+    /// can be updated [conditionally](super::Update::if_revision).
+    pub fn revision(&self) -> u32 {
+        revision_after(self.trace.len() + self.change_count() + self.fields.omitted.0 + usize::from(self.is_erased()))
+    }
+
+    fn change_count(&self) -> usize {
+        self.service_field::<Vec<IgnoredAny>>(CHANGES_FIELD).map_or(0, |changes| changes.len())
+    }
+
     /// The named step within the current status, if any.
     pub fn step(&self) -> Option<String> {
         let step = self.service_field::<LastSteps>(STEPS_FIELD).ok()?.remove(&self.status)?;
@@ -80,7 +114,7 @@ impl Order {
         made.is_none_or(|change| change.at_ms >= self.updated_ms).then_some(step)
     }
 
-    /// The named steps, partial refunds and changes of own fields, oldest first. Empty in a list.
+    /// The updates that have done more than change the status, oldest first. Empty in the list of a user.
     pub fn changes(&self) -> Vec<Change> {
         self.service_field(CHANGES_FIELD).unwrap_or_default()
     }
@@ -106,6 +140,7 @@ impl Order {
             self.service_field::<Amount>(REFUNDED_FIELD)?;
             self.service_field::<LastSteps>(STEPS_FIELD)?;
             self.service_field::<Vec<Change>>(CHANGES_FIELD)?;
+            self.fields.check_currency()?;
 
             let mut kept = OwnFields::default();
             if let Some(credit) = self.service_field::<Option<Amount>>(CREDIT_FIELD)? {
@@ -131,6 +166,7 @@ impl Order {
         if self.status == Status::Refunding && self.step().is_none() {
             self.set_step(Status::Refunding, None)?;
         }
+        self.fields.omitted.0 += self.trace.len() + self.change_count();
         self.fields.remove(CHANGES_FIELD);
         Ok(Order { trace: Vec::new(), ..self })
     }
@@ -182,6 +218,11 @@ impl Order {
         changes.push(document::decode(ORDERS, &encoded)?);
         self.fields.set(CHANGES_FIELD, &changes)
     }
+}
+
+/// The revision of an order with this many steps and changes. It is never 0, which protobuf could not tell from none.
+pub(super) fn revision_after(records: usize) -> u32 {
+    u32::try_from(records + 1).unwrap_or(u32::MAX)
 }
 
 fn refusal(text: String) -> Error {

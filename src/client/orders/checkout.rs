@@ -43,7 +43,7 @@ const TIMEOUT_ATTEMPTS_MAX: u32 = 10_000;
 pub struct Checkout {
     /// The order and the request id. The order needs at least one item.
     pub order: NewOrder,
-    /// The own fields of the order and of its items.
+    /// The own fields of the order and of its items. They also mark the items [without stock](OwnFields::without_stock).
     pub fields: OwnFields,
     /// The amount to take from the user's balance. With 0, the user needs no balance.
     pub debit: Amount,
@@ -141,7 +141,7 @@ impl Orders {
 
     async fn check_out(&self, checkout: &Checkout) -> Result<Answer<CheckedOut>> {
         let new = &checkout.order;
-        let taken = TakenStock::for_checkout(&checkout.order.submission, checkout.debit);
+        let taken = TakenStock::for_checkout(&new.submission, &checkout.fields, checkout.debit);
         // A commit creates missing queues. So fail before it if the cluster is not set up for checkouts.
         if self.client.locate(PRODUCT_STOCK, b"").is_none() {
             self.table(PRODUCT_STOCK).get(new.submission.items[0].product_id.clone()).await?;
@@ -212,6 +212,7 @@ impl Orders {
     async fn checked_out_before(&self, wanted: &Reservation, row: &Versioned) -> Result<Answer<CheckedOut>> {
         let existing: Reservation = document::decode(ORDER_KEYS, &row.value)?;
         let id = &existing.order_id;
+        existing.check_not_erased()?;
         if existing.checkout.is_none() {
             let text = format!(
                 "the business key belongs to order {id}, which was submitted without a checkout and has taken no \

@@ -13,9 +13,12 @@ use super::create::Created;
 use super::document::{Item, Move, NewOrder, Order, Step, Submission};
 use super::own_fields::CHANGES_FIELD;
 use super::read::{Found, ListParams, Listed, ListedOrder, Product, ReadParams, UserStats};
+use super::schema::SetUp;
 use super::state::Status;
 use super::transition::{Moved, TransitionParams};
-use super::{Amount, Change, ITEMS_MAX, OwnFields, StepRule, Steps, Totals, Update, Updated};
+use super::{
+    Amount, Change, CurrencyTotals, ITEMS_MAX, OwnFields, StepRule, Steps, Totals, Update, UpdateJob, Updated,
+};
 
 /// Maximum number of statuses in a filter: enough for all of them, even if some are listed twice.
 const STATUSES_MAX: usize = 32;
@@ -53,8 +56,11 @@ impl TryFrom<&v1::CreateOrderRequest> for OwnFields {
         for (index, item) in request.items.iter().enumerate().take(ITEMS_MAX) {
             let about_item = |error: Error| Error::invalid(format!("item {}: {}", index + 1, error.message));
             fields = fields.with_item(index, own_fields(&item.fields).map_err(about_item)?);
+            if item.no_stock {
+                fields = fields.without_stock(index);
+            }
         }
-        Ok(fields)
+        Ok(if request.currency.is_empty() { fields } else { fields.with_currency(&request.currency) })
     }
 }
 
@@ -110,6 +116,17 @@ impl TryFrom<v1::TransitionRequest> for TransitionParams {
     }
 }
 
+impl TryFrom<v1::TransitionRequest> for Update {
+    type Error = Error;
+
+    fn try_from(request: v1::TransitionRequest) -> Result<Update> {
+        let to = Some(status("to", request.to)?.as_str().to_owned());
+        let v1::TransitionRequest { order_id, request_id, who, note, if_version, if_revision, .. } = request;
+        let if_version = if_version.map(Timestamp);
+        Ok(Update { order_id, request_id, who, note, if_version, if_revision, to, ..Update::new("", "", "") })
+    }
+}
+
 impl TryFrom<v1::UpdateOrderRequest> for Update {
     type Error = Error;
 
@@ -123,7 +140,22 @@ impl TryFrom<v1::UpdateOrderRequest> for Update {
             to: request.to,
             refund: request.refund.as_deref().map(Amount::parse).transpose()?,
             fields: own_fields(&request.fields)?,
+            if_revision: request.if_revision,
+            user_id: request.user_id,
+            jobs: request.jobs.into_iter().map(update_job).collect(),
         })
+    }
+}
+
+fn update_job(job: v1::UpdateJob) -> UpdateJob {
+    let name = Some(job.name).filter(|name| !name.is_empty());
+    UpdateJob { queue: job.queue, name, body: job.body, delay: Duration::from_millis(job.delay_ms) }
+}
+
+impl From<v1::SetUpRequest> for SetUp {
+    fn from(request: v1::SetUpRequest) -> SetUp {
+        let v1::SetUpRequest { shards, checkout, archived_stats, index, dry_run } = request;
+        SetUp { shards, dry_run, checkout, archived_stats, index }
     }
 }
 
@@ -134,7 +166,9 @@ impl TryFrom<v1::SetStepsRequest> for Steps {
         let mut steps = Steps::default();
         for step in request.steps {
             let status = (step.status != 0).then(|| status("status", step.status)).transpose()?;
-            if steps.0.insert(step.name, StepRule { status, after: step.after.into_iter().collect() }).is_some() {
+            let after = step.after.into_iter().collect();
+            let rule = StepRule { status, after, ends_timeout: step.ends_timeout, returns_stock: step.returns_stock };
+            if steps.0.insert(step.name, rule).is_some() {
                 return Err(Error::invalid("two steps have the same name: list each step once"));
             }
         }
@@ -146,13 +180,9 @@ impl TryFrom<v1::ListUserOrdersRequest> for ListParams {
     type Error = Error;
 
     fn try_from(request: v1::ListUserOrdersRequest) -> Result<ListParams> {
-        if request.statuses.len() > STATUSES_MAX {
-            return Err(Error::invalid("the filter has too many statuses: list each status once"));
-        }
-
         Ok(ListParams {
             user_id: request.user_id,
-            statuses: request.statuses.into_iter().map(|number| status("statuses", number)).collect::<Result<_>>()?,
+            statuses: statuses(request.statuses)?,
             since_ms: request.since_ms,
             until_ms: request.until_ms,
             page_size: request.page_size,
@@ -191,6 +221,13 @@ read_params! {
     GetOrderRequest: order_id;
     UserStatsRequest: user_id;
     GetProductRequest: product_id;
+}
+
+pub(super) fn statuses(numbers: Vec<i32>) -> Result<Vec<Status>> {
+    if numbers.len() > STATUSES_MAX {
+        return Err(Error::invalid("the filter has too many statuses: list each status once"));
+    }
+    numbers.into_iter().map(|number| status("statuses", number)).collect()
 }
 
 fn status(field: &str, number: i32) -> Result<Status> {
@@ -247,6 +284,9 @@ impl From<Change> for v1::OrderChange {
             to: change.to.unwrap_or_default(),
             refund: amount_text(change.refund),
             fields: fields_text(&change.fields),
+            user_id: change.user_id.unwrap_or_default(),
+            former_user_id: change.former_user_id.unwrap_or_default(),
+            jobs: change.jobs,
         }
     }
 }
@@ -257,6 +297,9 @@ impl From<Order> for v1::Order {
         let refunded = order.refunded();
         let step = order.step();
         let changes = order.changes();
+        let revision = order.revision();
+        let currency = order.currency();
+        let erased = order.is_erased();
         order.fields.remove(CHANGES_FIELD);
 
         let items = order.items.into_iter().enumerate().map(|(index, item)| v1::Item {
@@ -264,6 +307,7 @@ impl From<Order> for v1::Order {
             quantity: item.quantity,
             price: amount_text(item.price),
             fields: fields_text(order.fields.of_item(index)),
+            no_stock: !order.fields.has_stock(index),
         });
         v1::Order {
             order_id: order.order_id,
@@ -280,6 +324,9 @@ impl From<Order> for v1::Order {
             refunded: amount_text(Some(refunded).filter(|sum| *sum != Amount::default())),
             step: step.unwrap_or_default(),
             changes: changes.into_iter().map(Into::into).collect(),
+            revision,
+            currency: currency.unwrap_or_default(),
+            erased,
         }
     }
 }
@@ -346,6 +393,8 @@ impl Responds<v1::StepsResponse> for Steps {
             name,
             status: rule.status.map_or(OrderStatus::Unspecified.into(), status_number),
             after: rule.after.into_iter().collect(),
+            ends_timeout: rule.ends_timeout,
+            returns_stock: rule.returns_stock,
         });
         v1::StepsResponse { header: Some(encode_header(header)), steps: steps.collect() }
     }
@@ -384,8 +433,7 @@ impl Responds<v1::UserStatsResponse> for UserStats {
             first_ms: body.first_ms,
             last_ms: body.last_ms,
             version: body.version.map(|version| version.0),
-            credited: None,
-            net: None,
+            ..Default::default()
         }
     }
 }
@@ -394,8 +442,15 @@ impl Responds<v1::UserStatsResponse> for Totals {
     fn respond(Answer { header, body }: Answer<Totals>) -> v1::UserStatsResponse {
         let net = body.net();
         let stats = UserStats::respond(Answer { header, body: body.stats });
-        v1::UserStatsResponse { credited: body.credited, net, ..stats }
+        let currency = body.currency.unwrap_or_default();
+        let currencies = body.currencies.into_iter().map(currency_totals).collect();
+        v1::UserStatsResponse { credited: body.credited, net, currency, currencies, ..stats }
     }
+}
+
+fn currency_totals(totals: CurrencyTotals) -> v1::CurrencyTotals {
+    let CurrencyTotals { currency, orders, spent, credited, net } = totals;
+    v1::CurrencyTotals { currency: currency.unwrap_or_default(), orders, spent, credited, net }
 }
 
 impl Responds<v1::ArchiveResponse> for Archived {
@@ -502,7 +557,7 @@ mod tests {
             who: "shop".into(),
             request_id: "r".into(),
             if_version: Some(7),
-            note: String::new(),
+            ..Default::default()
         };
         let params = TransitionParams::try_from(step.clone()).expect("a valid request");
         assert_eq!((params.step.to, params.if_version), (Status::Paid, Some(Timestamp(7))));

@@ -47,6 +47,7 @@ use trivet_base::types::{
 use super::document::{self, NewOrder, Order, Step, Submission};
 use super::own_fields::CREDIT_FIELD;
 use super::read::Found;
+use super::returns::TakenStock;
 use super::schema::{ORDER_KEYS, ORDERS};
 use super::state::Status;
 use super::{Amount, Orders, OwnFields, keys, setup_hint, unfinished};
@@ -92,6 +93,9 @@ pub(super) struct Reservation {
     /// Set if a checkout has written this row.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) checkout: Option<CheckoutTerms>,
+    /// Whether an erasure has removed the user and the own fields.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) erased: bool,
 }
 
 /// The part of a checkout that a repeat must not change, besides the order.
@@ -130,6 +134,21 @@ impl Reservation {
             self.order_id
         );
         Error::new(Reason::KeyTaken, text)
+    }
+
+    /// Refuses a submission whose content can no longer be compared.
+    pub(super) fn check_not_erased(&self) -> Result<()> {
+        if !self.erased {
+            return Ok(());
+        }
+        let id = &self.order_id;
+        let text = format!("the business key belongs to order {id}, whose user was erased: use another business key");
+        Err(Error::new(Reason::KeyTaken, text))
+    }
+
+    /// What the checkout has taken, if one has written this row.
+    pub(super) fn taken_stock(&self) -> Option<TakenStock> {
+        self.checkout.as_ref().map(|terms| TakenStock::for_checkout(&self.submission, &self.fields, terms.debit))
     }
 
     /// The transaction that writes this row, its order and, under the key `claim`, row 1. No fence needs a condition, because
@@ -218,6 +237,9 @@ impl Orders {
         if fields.has_items() {
             self.require_order_changes("own fields of items").await?;
         }
+        if fields.has_merchant_fields() {
+            self.require_merchant_orders("currencies and items without stock").await?;
+        }
         Ok(())
     }
 
@@ -262,6 +284,7 @@ impl Orders {
             imported: false,
             fields: fields.clone(),
             checkout: None,
+            erased: false,
         }
     }
 
@@ -282,8 +305,13 @@ impl Orders {
                 let found = Found { order, version: outcome.timestamp, archived: false };
                 return Ok(Some(Answer { header, body: Created { found, duplicate: false } }));
             }
-            if outcome.observed.is_none_or(|observed| observed.condition as usize != ORDER_CONDITION) {
-                return Ok(None);
+            match outcome.observed.map(|observed| (observed.condition as usize, observed.current)) {
+                Some((ORDER_CONDITION, _)) => {}
+                // The single writes would store the erased user again, with the request id.
+                Some((RESERVATION_CONDITION, Some(row))) => {
+                    return document::decode::<Reservation>(ORDER_KEYS, &row.value)?.check_not_erased().map(|()| None);
+                }
+                _ => return Ok(None),
             }
 
             // The single writes would bind the business key to the other order for ever.
@@ -307,6 +335,7 @@ impl Orders {
         let Some(current) = self.put_key(key, value, None).await? else { return Ok((reservation, true)) };
 
         let taken: Reservation = document::decode(ORDER_KEYS, &current.value)?;
+        taken.check_not_erased()?;
         match taken.has_content(&reservation) {
             true => Ok((taken, false)),
             false => Err(taken.conflict(&reservation)),

@@ -138,6 +138,11 @@ impl Order {
     /// Returns the order after one more step, or an error if the step is not allowed.
     pub fn moved(&self, request: &Move, now_ms: u64) -> Result<Order> {
         state::check(self.status, self.refund_origin(), request.to)?;
+        self.stepped(request, now_ms)
+    }
+
+    /// Like [`Order::moved`], for a step that the rules of the shop have allowed.
+    pub(super) fn stepped(&self, request: &Move, now_ms: u64) -> Result<Order> {
         let refunds = self.trace.iter().filter(|step| step.to == Status::Refunding).count();
         if request.to == Status::Refunding && refunds >= REFUNDS_MAX {
             let text = format!("{REFUNDS_MAX} refunds of this order were requested and rejected: no more are allowed");
@@ -330,6 +335,9 @@ pub(super) fn rewritten(stored: &[u8], before: &Order, after: &Order, request_ow
         fields.set("status", raw(&step.to)?);
         fields.set("updated_ms", raw(&step.at_ms)?);
         fields.set("trace", trace);
+    }
+    if after.user_id != before.user_id {
+        fields.set("user_id", raw(&after.user_id)?);
     }
     if after.amount != before.amount {
         fields.set("amount", raw(&after.amount)?);

@@ -14,8 +14,9 @@ use trivet_wire::order_page::{EncodedOrderPage, FieldWriter};
 use trivet_wire::proto::orders::v1;
 
 use super::amount::WHOLE_DIGITS_MAX;
+use super::changes::revision_after;
 use super::convert::status_number;
-use super::own_fields::{FIXED, FIXED_IN_ITEM, SERVICE_FIELDS};
+use super::own_fields::{CURRENCY_FIELD, FIXED, FIXED_IN_ITEM, NO_STOCK_FIELD, SERVICE_FIELDS};
 use super::read::{ListPage, ListParams};
 use super::state::Status;
 use super::{Orders, parsing};
@@ -80,10 +81,14 @@ fn copy_order(json: &mut CompactJson<'_>, order: &mut FieldWriter) -> Option<Sta
     order.varint(7, json.after(r#","created_ms":"#)?.number()?.parse::<u64>().ok()?);
     order.varint(8, json.after(r#","updated_ms":"#)?.number()?.parse::<u64>().ok()?);
 
+    let mut steps = 0;
     if json.skip(r#","trace":"#) {
-        json.list(CompactJson::skip_value)?;
+        json.list(|json| json.skip_value().map(|()| steps += 1))?;
     }
-    copy_own_fields(json, order, 10, &FIXED)?;
+
+    let currency = copy_own_fields(json, order, 10, &FIXED)?;
+    order.varint(15, u64::from(revision_after(steps)));
+    order.string(16, [currency]);
     json.after("}")?.rest().is_empty().then_some(status)
 }
 
@@ -99,23 +104,35 @@ fn copy_item(json: &mut CompactJson<'_>, item: &mut FieldWriter) -> Option<()> {
     json.skip("}").then_some(())
 }
 
-/// Copies the remaining fields of an object, if their names ascend and none has a meaning for the service.
-fn copy_own_fields(json: &mut CompactJson<'_>, message: &mut FieldWriter, field: u32, fixed: &[&str]) -> Option<()> {
+/// Copies the remaining fields of an object, if their names ascend and only the currency has a meaning for the service.
+/// Returns that currency, or an empty text.
+fn copy_own_fields<'a>(
+    json: &mut CompactJson<'a>,
+    message: &mut FieldWriter,
+    field: u32,
+    fixed: &[&str],
+) -> Option<&'a str> {
     let start = json.position();
     let mut previous = "";
+    let mut currency = "";
     while json.skip(",") {
         let name = json.string()?;
-        if name <= previous || name == "trace" || fixed.contains(&name) || SERVICE_FIELDS.contains(&name) {
+        if name <= previous || name == "trace" || fixed.contains(&name) {
             return None;
         }
-        json.after(":")?.skip_value()?;
+
+        match name {
+            CURRENCY_FIELD => currency = json.after(":")?.string()?,
+            _ if name == NO_STOCK_FIELD || SERVICE_FIELDS.contains(&name) => return None,
+            _ => json.after(":")?.skip_value()?,
+        }
         previous = name;
     }
 
     if let Some(fields) = json.since(start)?.strip_prefix(',') {
         message.string(field, ["{", fields, "}"]);
     }
-    Some(())
+    Some(currency)
 }
 
 /// Reads an amount that is written as an [`Amount`](super::Amount) prints itself.

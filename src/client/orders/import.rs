@@ -17,6 +17,7 @@ use trivet_base::types::{Error, ReadLevel, Reason, RequestId, Result, Test, Vers
 
 use super::create::Reservation;
 use super::document::{self, NewOrder, Order, Submission};
+use super::own_fields::CURRENCY_FIELD;
 use super::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE};
 use super::{Amount, Orders, archive, flaws, keys, setup_hint};
 
@@ -116,6 +117,9 @@ impl Orders {
     #[doc(hidden)]
     pub async fn import_checked(&self, orders: &[CheckedImport]) -> Result<Vec<ImportOutcome>> {
         check_count(orders.len())?;
+        if orders.iter().any(|checked| checked.order.fields.get(CURRENCY_FIELD).is_some()) {
+            self.require_merchant_orders("currencies").await?;
+        }
 
         // The request ids contain the time before step 1, so shards reject a write that could outlive a fence.
         let client = random_u64();
@@ -202,7 +206,7 @@ fn check_count(documents: usize) -> Result<()> {
 
 /// The fields of `imported` that `existing` has with another value, unless a later step or update explains that.
 fn differences(imported: &Order, existing: &Order) -> Vec<String> {
-    if imported == existing {
+    if imported == existing || existing.is_erased() {
         return Vec::new();
     }
     let (Ok(Value::Object(new)), Ok(old)) = (serde_json::to_value(imported), serde_json::to_value(existing)) else {
@@ -214,6 +218,7 @@ fn differences(imported: &Order, existing: &Order) -> Vec<String> {
     let is_explained = |field: &str| match field {
         "status" | "updated_ms" | "trace" if existing.trace.len() > imported.trace.len() => true,
         "amount" | "updated_ms" => existing.refunded() > imported.refunded() && charged(existing) == charged(imported),
+        "user_id" => later_changes.clone().any(|change| change.user_id.is_some()),
         _ => later_changes.clone().any(|change| change.fields.get(field).is_some()),
     };
     let changed = new.into_iter().filter(|(field, value)| old.get(field) != Some(value));
@@ -257,5 +262,6 @@ fn reservation_of(order: &Order, now_ms: u64) -> std::result::Result<Reservation
         imported: true,
         fields,
         checkout: None,
+        erased: false,
     })
 }

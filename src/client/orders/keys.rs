@@ -26,11 +26,13 @@ pub const NOTE_BYTES_MAX: usize = 1_024;
 
 /// The key of the shop's named steps in the table `orders`. No order id has a slash.
 pub const STEPS: &str = "{/shop}/steps";
+/// The key of the whole steps, if [`STEPS`] can have only a part of them.
+pub const WHOLE_STEPS: &str = "{/shop}/whole_steps";
 /// The key of the row of the table `orders` that exists while the nodes run the timeouts of checkouts.
 pub const EXPIRY: &str = "{/shop}/expiry";
 
 /// The keys of the shop's settings in the table `orders`.
-pub const SETTING_KEYS: [&str; 2] = [STEPS, EXPIRY];
+pub const SETTING_KEYS: [&str; 3] = [STEPS, WHOLE_STEPS, EXPIRY];
 
 /// Prefix of all order ids.
 const ORDER_PREFIX: &str = "o-";

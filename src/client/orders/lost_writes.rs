@@ -1,7 +1,8 @@
 //! Sorts the writes that a promotion has lost by the orders that they belong to. `replay` brings these back.
 //!
 //! The last document of an order has its whole history. All rows of a transaction have one version. So a write of a
-//! stock, a balance or a job belongs to an order if it has the version of that order's checkout or cancellation.
+//! stock, a balance or a job belongs to an order if it has the version of that order's checkout or of the
+//! return of its stock. The order itself names the jobs of its updates.
 //!
 //! A cancellation by a timeout is left out. The old primary may have run it while the new one took the payment.
 
@@ -16,7 +17,8 @@ use trivet_base::types::{Row, Timestamp, Versioned};
 use super::create::Reservation;
 use super::document::{self, Order, Step};
 use super::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, PRODUCT_STOCK, TIMEOUTS, TIMEOUTS_TABLE, USER_BALANCES};
-use super::{Status, keys, returns};
+use super::stock::StockState;
+use super::{Status, UpdateJob, keys, returns};
 use crate::queue::{self, Job, State, queue_of_table};
 
 /// The tables whose rows a replay writes.
@@ -37,6 +39,8 @@ pub struct LostWrites {
     deleted: BTreeSet<Bytes>,
     /// The version at which each row `taken` was deleted.
     settled: BTreeMap<Bytes, Timestamp>,
+    /// The first version at which each order says that it has returned its stock.
+    returned: BTreeMap<Bytes, Timestamp>,
     /// The rows that reserve business keys.
     reservations: BTreeMap<Bytes, Versioned>,
     /// The jobs by key and queue, each with the version of its first write.
@@ -50,8 +54,7 @@ pub struct LostWrites {
 
 /// The lost writes, sorted for a replay.
 pub struct SortedLosses {
-    /// The orders. Cancellations come first, because they return stock. Unpaid orders come last, because they have the
-    /// weakest claim to it.
+    /// The orders. Those that return stock come first. Unpaid orders come last, because they have the weakest claim to it.
     pub orders: Vec<LostOrder>,
     /// A sentence for each write to a table of orders that belongs to no order.
     pub unreplayed: Vec<String>,
@@ -68,8 +71,16 @@ pub struct LostOrder {
     pub(super) reservation: Option<Bytes>,
     /// When its timeout is due, in milliseconds since 1970.
     pub(super) timeout_ms: Option<u64>,
-    /// The jobs of its checkout that have not ended, each with its queue.
-    pub(super) jobs: Vec<(String, Job)>,
+    /// The jobs of its checkout and of its updates that have not ended.
+    pub(super) jobs: Vec<LostJob>,
+}
+
+/// A job of a lost order.
+pub(super) struct LostJob {
+    pub(super) queue: String,
+    pub(super) job: Job,
+    /// The request id of the update that has put the job; `None` for a job of the checkout.
+    pub(super) request_id: Option<String>,
 }
 
 /// The part of a row of the archive that a replay needs.
@@ -131,9 +142,12 @@ impl LostWrites {
             (true, None) => drop(self.settled.insert(key, version)),
             (false, None) => drop(self.deleted.insert(key)),
             (false, Some(stored)) => {
-                let order = document::decode::<Order>(ORDERS, &stored.value);
-                if order.is_ok_and(|order| order.status == Status::AwaitingPayment) {
+                let order = document::decode::<Order>(ORDERS, &stored.value).ok();
+                if order.as_ref().is_some_and(|order| order.status == Status::AwaitingPayment) {
                     self.unpaid.insert(key.clone(), stored.clone());
+                }
+                if order.is_some_and(|order| order.stock() == Some(StockState::Returned)) {
+                    self.returned.entry(key.clone()).or_insert(version);
                 }
 
                 self.deleted.remove(&key);
@@ -194,8 +208,7 @@ impl LostWrites {
             }
         }
         orders.sort_by_key(|lost| {
-            let status = lost.order.status;
-            (status != Status::Cancelled, status == Status::AwaitingPayment, lost.document.timestamp)
+            (!lost.order.has_returned_stock(), lost.order.status == Status::AwaitingPayment, lost.document.timestamp)
         });
 
         let open_jobs = self.jobs.values().flatten().filter(|(name, (_, job))| *name != TIMEOUTS && is_open(job));
@@ -231,27 +244,48 @@ impl LostWrites {
         let reservation = self.reservations.get(&keys::reservation(&order.business_key)).cloned().filter(is_own);
         let created = reservation.as_ref().map(|row| row.timestamp);
         let settled = self.settled.get(&keys::taken(&order.order_id)).copied();
+        let returned = self.returned.get(order.order_id.as_bytes()).copied();
 
-        for version in created.into_iter().chain(settled.filter(|_| order.status == Status::Cancelled)) {
+        // The debit belongs to the user who has placed the order.
+        let first_user = order.changes().into_iter().find_map(|change| change.former_user_id);
+        let buyer = first_user.as_ref().unwrap_or(&order.user_id);
+        for version in [created, returned, settled.filter(|_| order.status == Status::Cancelled)].into_iter().flatten()
+        {
             let products = order.items.iter().map(|item| (PRODUCT_STOCK, &item.product_id));
-            for (table, key) in products.chain([(USER_BALANCES, &order.user_id)]) {
+            for (table, key) in products.chain([(USER_BALANCES, buyer)]) {
                 explained.insert((table, key.clone().into(), version));
             }
         }
 
-        let mut jobs = Vec::new();
+        let mut jobs = self.take_jobs_of_updates(&order);
         let mut timeout_ms = None;
         if let Some(by_queue) = self.jobs.get_mut(&order.order_id) {
             timeout_ms = by_queue.remove(TIMEOUTS).map(|(_, job)| job.due_ms);
             by_queue.retain(|name, (first, job)| {
                 let is_of_checkout = Some(*first) == created;
                 if is_of_checkout && is_open(job) {
-                    jobs.push((name.clone(), job.clone()));
+                    jobs.push(LostJob { queue: name.clone(), job: job.clone(), request_id: None });
                 }
                 !is_of_checkout
             });
         }
         LostOrder { order, document: stored, reservation: reservation.map(|row| row.value), timeout_ms, jobs }
+    }
+
+    /// Removes the jobs that the updates of an order have put, and returns those that have not ended.
+    fn take_jobs_of_updates(&mut self, order: &Order) -> Vec<LostJob> {
+        let mut jobs = Vec::new();
+        // A key can be used again, and the row then has the job of the later update.
+        for change in order.changes().into_iter().rev() {
+            for label in &change.jobs {
+                let (queue, key) = UpdateJob::locate(label, &order.order_id);
+                let found = self.jobs.get_mut(&key).and_then(|by_queue| by_queue.remove(queue));
+                if let Some((_, job)) = found.filter(|(_, job)| is_open(job)) {
+                    jobs.push(LostJob { queue: queue.to_owned(), job, request_id: Some(change.request_id.clone()) });
+                }
+            }
+        }
+        jobs
     }
 }
 

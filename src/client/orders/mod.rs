@@ -6,10 +6,12 @@
 //! - An order changes its status only by a transition that `state` lists, and its trace records every step.
 //! - An order keeps the fields of its document that this module does not know (`own_fields`).
 //! - Partial refunds never exceed the amount (`changes`), and named steps follow the rules of the shop (`steps`).
-//! - A checkout takes stock once (`checkout`). Its order returns it once if it is cancelled or unpaid (`returns`).
+//! - A checkout takes stock once (`checkout`). Its order returns it once if it is cancelled or unpaid (`returns`),
+//!   or at a named step (`stock`).
 //! - After the data has gone back in time, no older timeout runs until an operator releases it (`timeout_hold`). The
 //!   orders that a promotion has lost come back once, with their stock (`lost_writes`, `replay`).
 //! - An order is found by its id, whether it is live or archived, and in the list of its user, newest first.
+//! - All orders can be listed, counted and exported, and a user can be erased from them (`merchant`).
 //! - Each call can be repeated after a crash of the caller or of a node at any point. The effect is the same as if the
 //!   call had succeeded once, because the next call that finds an unfinished operation finishes it.
 //!
@@ -18,7 +20,8 @@
 //! | `orders` | order id | the order's document, including its trace (`document`) |
 //! | `orders` | `{order id}/archived` | for an hour after archiving: a fence against delayed writes (`archive`) |
 //! | `orders` | `{order id}/taken` | until payment or cancellation: what the checkout has taken (`returns`) |
-//! | `orders` | `{/shop}/steps`, `{/shop}/expiry` | the named steps (`steps`); whether nodes run timeouts (`returns`) |
+//! | `orders` | `{/shop}/steps`, `{/shop}/whole_steps` | the named steps (`steps`) |
+//! | `orders` | `{/shop}/expiry` | whether nodes run timeouts (`returns`) |
 //! | `order_keys` | `key/BUSINESS KEY` | the order that the business key belongs to (`create`, `import`) |
 //! | `order_keys` | `request/REQUEST ID` | for a week: the submission that was made under this request id |
 //! | `orders_archive` | order id | the order's document, and the version that it had |
@@ -31,8 +34,8 @@
 //! [`Orders`] checks it and works on the tables through the routing client alone. This module keeps no state that a call needs,
 //! so any node can serve any call. Where two calls could conflict, the conditions of their writes decide between them.
 //!
-//! Out of scope: payment and shipping themselves; stock after a refund; authorization; releasing a business key for
-//! another order.
+//! Out of scope: payment and shipping themselves; prices, taxes and exchange rates; authorization; releasing a business
+//! key for another order.
 
 mod amount;
 mod archive;
@@ -48,6 +51,7 @@ mod former_names;
 mod import;
 mod keys;
 mod lost_writes;
+mod merchant;
 mod own_fields;
 mod page_token;
 mod parsing;
@@ -58,6 +62,7 @@ mod returns;
 pub mod schema;
 mod state;
 mod steps;
+mod stock;
 #[cfg(test)]
 mod tests;
 mod timeout_hold;
@@ -83,7 +88,8 @@ pub use former_names::*;
 pub use import::{CheckedImport, IMPORT_DOCUMENTS_MAX, ImportOutcome, Imported};
 pub use keys::{ID_BYTES_MAX, NAME_BYTES_MAX, NOTE_BYTES_MAX, SETTING_KEYS, key_for, new_request_id};
 pub use lost_writes::{COUNTER_TABLES, LostOrder, LostWrites, SortedLosses};
-pub use own_fields::{CREDIT_FIELD, ITEM_FIELDS_BYTES_MAX, OWN_FIELDS_BYTES_MAX, OwnFields};
+pub use merchant::{Counted, EraseParams, Erased, OrderPage, PageParams, ScanParams, Selection};
+pub use own_fields::{CREDIT_FIELD, CURRENCY_FIELD, ITEM_FIELDS_BYTES_MAX, OWN_FIELDS_BYTES_MAX, OwnFields};
 pub use read::{
     Found, ListParams, Listed, ListedOrder, PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, Product, ReadParams, UserStats,
 };
@@ -92,9 +98,9 @@ pub use returns::Expired;
 pub use state::{EDGES, Status, Way, allowed};
 pub use steps::{STEPS_MAX, StepRule, Steps};
 pub use timeout_hold::TimeoutHold;
-pub use totals::{TOTALS_ORDERS_MAX, Totals};
+pub use totals::{CurrencyTotals, TOTALS_ORDERS_MAX, Totals};
 pub use transition::{Moved, TransitionParams, Updated};
-pub use update::Update;
+pub use update::{Update, UpdateJob};
 
 use bytes::Bytes;
 use parking_lot::Mutex;
@@ -149,6 +155,14 @@ impl Orders {
         }
     }
 
+    /// Creates the tables and views that orders need: see [`schema::set_up`].
+    pub async fn set_up(&self, options: &schema::SetUp) -> Result<Vec<(&'static str, schema::Made)>> {
+        if options.index {
+            self.require_merchant_orders("the views of the index").await?;
+        }
+        schema::set_up(&self.client, options).await
+    }
+
     /// Returns a copy of this handle with this timeout for each table operation. One call may need several
     /// operations.
     pub fn within(&self, timeout: Duration) -> Orders {
@@ -192,12 +206,21 @@ impl Orders {
 
     /// Checks that the cluster has [`Level::ORDER_CHANGES`], which `feature` needs.
     async fn require_order_changes(&self, feature: &str) -> Result<()> {
-        if self.client.level() < Level::ORDER_CHANGES {
+        self.require_level(Level::ORDER_CHANGES, feature).await
+    }
+
+    /// Checks that the cluster has [`Level::MERCHANT_ORDERS`], which `feature` needs.
+    async fn require_merchant_orders(&self, feature: &str) -> Result<()> {
+        self.require_level(Level::MERCHANT_ORDERS, feature).await
+    }
+
+    async fn require_level(&self, level: Level, feature: &str) -> Result<()> {
+        if self.client.level() < level {
             // The cluster may have been upgraded since the client got its map.
             let topologies = &self.client.core.topologies;
             Box::pin(topologies.newer(topologies.ended(), self.deadline())).await;
         }
-        self.client.level().require(Level::ORDER_CHANGES, feature)
+        self.client.level().require(level, feature)
     }
 
     /// The deadline of an operation that begins now.

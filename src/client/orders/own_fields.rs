@@ -29,8 +29,15 @@ pub const CREDIT_FIELD: &str = "trivet_credit";
 pub(super) const REFUNDED_FIELD: &str = "trivet_refunded";
 pub(super) const STEPS_FIELD: &str = "trivet_steps";
 pub(super) const CHANGES_FIELD: &str = "trivet_changes";
-/// The fields that only the service writes (see `changes`).
-pub(super) const SERVICE_FIELDS: [&str; 4] = [CREDIT_FIELD, REFUNDED_FIELD, STEPS_FIELD, CHANGES_FIELD];
+/// The field of a document that names its currency.
+pub const CURRENCY_FIELD: &str = "trivet_currency";
+pub(super) const STOCK_FIELD: &str = "trivet_stock";
+pub(super) const ERASED_FIELD: &str = "trivet_erased";
+/// The fields that have a meaning for the service (see `changes`). A caller can give only the currency.
+pub(super) const SERVICE_FIELDS: [&str; 7] =
+    [CREDIT_FIELD, REFUNDED_FIELD, STEPS_FIELD, CHANGES_FIELD, CURRENCY_FIELD, STOCK_FIELD, ERASED_FIELD];
+/// The field of an item that has no stock. Its value is `true`.
+pub(super) const NO_STOCK_FIELD: &str = "trivet_no_stock";
 
 /// The own fields of an order, sorted by name. Each value is a JSON text.
 ///
@@ -41,6 +48,18 @@ pub struct OwnFields {
     named: BTreeMap<String, String>,
     /// By the index of the item. No entry is empty.
     items: BTreeMap<usize, OwnFields>,
+    /// For [`Order::revision`](super::Order::revision). The released types of lists can get no further field.
+    pub(super) omitted: OmittedRecords,
+}
+
+/// The number of steps and changes that a list has left out of an order. It does not make two orders differ.
+#[derive(Clone, Copy, Debug, Default, Eq)]
+pub(super) struct OmittedRecords(pub(super) usize);
+
+impl PartialEq for OmittedRecords {
+    fn eq(&self, _: &OmittedRecords) -> bool {
+        true
+    }
 }
 
 impl OwnFields {
@@ -63,6 +82,22 @@ impl OwnFields {
         self
     }
 
+    /// Names the currency of a new order: three capital letters, such as `EUR`.
+    pub fn with_currency(self, currency: &str) -> OwnFields {
+        self.with_text(CURRENCY_FIELD, currency)
+    }
+
+    /// Marks the item with this index as one without stock, such as shipping. Call it after [`OwnFields::with_item`].
+    pub fn without_stock(mut self, index: usize) -> OwnFields {
+        self.items.entry(index).or_default().named.insert(NO_STOCK_FIELD.to_owned(), true.to_string());
+        self
+    }
+
+    /// Whether a checkout takes stock for the item with this index.
+    pub fn has_stock(&self, index: usize) -> bool {
+        self.of_item(index).get(NO_STOCK_FIELD) != Some("true")
+    }
+
     /// Sets the own fields of the item with this index, which counts from 0.
     pub fn with_item(mut self, index: usize, fields: OwnFields) -> OwnFields {
         match fields.is_empty() {
@@ -74,7 +109,8 @@ impl OwnFields {
 
     /// The own fields of the item with this index, which counts from 0.
     pub fn of_item(&self, index: usize) -> &OwnFields {
-        static NONE: OwnFields = OwnFields { named: BTreeMap::new(), items: BTreeMap::new() };
+        static NONE: OwnFields =
+            OwnFields { named: BTreeMap::new(), items: BTreeMap::new(), omitted: OmittedRecords(0) };
         self.items.get(&index).unwrap_or(&NONE)
     }
 
@@ -120,6 +156,29 @@ impl OwnFields {
         check_bytes("the own fields", self.bytes(), bytes_max)
     }
 
+    /// Removes all that can describe a person. The amounts need their currency, which older programs keep in an own field.
+    pub(super) fn erase(&mut self) {
+        self.named
+            .retain(|name, json| SERVICE_FIELDS.contains(&name.as_str()) || name == "currency" && is_currency(json));
+        self.items.retain(|_, fields| {
+            fields.named.retain(|name, _| name == NO_STOCK_FIELD);
+            !fields.is_empty()
+        });
+    }
+
+    /// Whether the order names a currency, or has an item without stock.
+    pub(super) fn has_merchant_fields(&self) -> bool {
+        self.get(CURRENCY_FIELD).is_some() || self.items.keys().any(|&index| !self.has_stock(index))
+    }
+
+    /// Rejects a currency in another form than that of ISO 4217. Otherwise `eur` and `EUR` would have two totals.
+    pub(super) fn check_currency(&self) -> Result<()> {
+        match self.get(CURRENCY_FIELD).is_none_or(is_currency) {
+            true => Ok(()),
+            false => Err(Error::invalid("the currency must be a text of three capital letters, such as EUR")),
+        }
+    }
+
     pub(super) fn has_items(&self) -> bool {
         !self.items.is_empty()
     }
@@ -135,7 +194,7 @@ impl OwnFields {
         if !self.has_items() {
             return self.serialize(serializer);
         }
-        let mut all = OwnFields { named: self.named.clone(), items: BTreeMap::new() };
+        let mut all = OwnFields { named: self.named.clone(), ..OwnFields::default() };
         all.set("items", &self.items).map_err(S::Error::custom)?;
         all.serialize(serializer)
     }
@@ -161,6 +220,7 @@ impl OwnFields {
     /// Rejects fields that a caller cannot give to an order with this many items.
     pub(super) fn check(&self, item_count: usize) -> Result<()> {
         self.check_names("order", |name| name == "trace" || FIXED.contains(&name))?;
+        self.check_currency()?;
         check_bytes("the own fields", self.bytes(), OWN_FIELDS_BYTES_MAX)?;
 
         for (&index, fields) in &self.items {
@@ -184,7 +244,7 @@ impl OwnFields {
                     "every {holder} has the field `{name}`: give your own another name"
                 )));
             }
-            if SERVICE_FIELDS.contains(&name) {
+            if SERVICE_FIELDS.contains(&name) && name != CURRENCY_FIELD {
                 return Err(Error::invalid(format!("only the service writes the field `{name}`: leave it out")));
             }
         }
@@ -195,6 +255,10 @@ impl OwnFields {
         let own = self.iter().filter(|(name, _)| !SERVICE_FIELDS.contains(name));
         own.map(|(name, value)| name.len() + value.len()).sum()
     }
+}
+
+fn is_currency(json: &str) -> bool {
+    matches!(json.as_bytes(), [b'"', b'A'..=b'Z', b'A'..=b'Z', b'A'..=b'Z', b'"'])
 }
 
 fn check_bytes(what: &str, bytes: usize, bytes_max: usize) -> Result<()> {
@@ -275,7 +339,7 @@ impl<'de> Deserialize<'de> for OwnFields {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<OwnFields, D::Error> {
         let raw = BTreeMap::<String, Box<RawValue>>::deserialize(deserializer)?;
         let named = raw.into_iter().map(|(name, value)| (name, without_blanks(value.get()))).collect();
-        Ok(OwnFields { named, items: BTreeMap::new() })
+        Ok(OwnFields { named, ..OwnFields::default() })
     }
 }
 

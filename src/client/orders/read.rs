@@ -1,4 +1,4 @@
-//! Reads an order by its id, a user's orders and totals, and a product.
+//! Reads an order by its id or its business key, a user's orders, and a product.
 //!
 //! Every answer has the header of the replica that served it, including the answer's age. The caller chooses how fresh
 //! the data must be. Read levels work on views as they do on tables: `at_least` with the token of a write waits until
@@ -19,9 +19,10 @@ use trivet_base::types::{
 };
 
 use super::archive;
+use super::create::{self, Reservation};
 use super::document::{self, Order};
 use super::keys::ID_BYTES_MAX;
-use super::schema::{ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, PRODUCTS};
+use super::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, PRODUCTS};
 use super::state::Status;
 use super::transition::unknown_order;
 use super::{Orders, keys, page_token, parsing, setup_hint};
@@ -36,7 +37,7 @@ pub const PAGE_SIZE_MAX: u32 = 500;
 const SCANS_MAX: usize = 32;
 /// A page of a list ends when its rows reach this many bytes. The last page read from the view can exceed the limit,
 /// but the response stays smaller than the 4 MiB that gRPC clients accept.
-const LISTED_BYTES_MAX: usize = 1 << 20;
+pub(super) const LISTED_BYTES_MAX: usize = 1 << 20;
 
 /// An order, its version, and where it was found.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -82,7 +83,7 @@ pub struct ListParams {
 pub struct ListedOrder {
     /// The order, without its trace and its changes.
     pub order: Order,
-    /// The version of the order's row in the view.
+    /// The version of the order's row in the view. It does not work as `if_version`: use [`Order::revision`].
     pub version: Timestamp,
 }
 
@@ -179,6 +180,20 @@ impl Orders {
     pub async fn get(&self, order_id: &str, level: ReadLevel) -> Result<Answer<Found>> {
         keys::check_order_id(order_id)?;
         self.existing(order_id, level).await.map_err(setup_hint)
+    }
+
+    /// Like [`Orders::get`], for the order with this business key.
+    pub async fn get_by_key(&self, business_key: &str, level: ReadLevel) -> Result<Answer<Found>> {
+        keys::check_text("the business key", business_key, ID_BYTES_MAX)?;
+        let unknown = || Error::new(Reason::UnknownDocument, "there is no order with this business key: check the key");
+
+        let read = self.table(ORDER_KEYS).get_with(keys::reservation(business_key), level).await;
+        let row = read.map_err(setup_hint)?.body.ok_or_else(unknown)?;
+        let reservation: Reservation = document::decode(ORDER_KEYS, &row.value)?;
+
+        // A submission that was interrupted has only reserved its key.
+        let found = self.find(&reservation.order_id, level).await.map_err(setup_hint)?;
+        create::checked(found.ok_or_else(unknown)?, &reservation)
     }
 
     /// Like [`Orders::get`], for a caller that adds its own advice to errors.

@@ -20,11 +20,11 @@ use trivet_base::types::{Action, Error, Operation, ReadLevel, Reason, Result, Te
 use super::checkout::{PAY_WITHIN_DEFAULT, timeout_job};
 use super::create::Reservation;
 use super::document::{self, Order, Step};
-use super::lost_writes::LostOrder;
+use super::lost_writes::{LostJob, LostOrder};
 use super::own_fields::SERVICE_FIELDS;
 use super::read::Found;
-use super::returns::{self, TakenStock};
 use super::schema::{ORDER_KEYS, ORDERS, TIMEOUTS_TABLE};
+use super::stock::{StockEffect, StockState};
 use super::{Change, Orders, Status, checkout_hint, keys};
 use crate::queue::{self, DELAY_MAX, NewJob, Queue, State};
 
@@ -118,24 +118,24 @@ impl<'a> Replay<'a> {
             .then(ORDER_KEYS, key, put(value));
 
         let now_ms = self.orders.clock.wall_ms();
-        let until = |due_ms: u64| Duration::from_millis(due_ms.saturating_sub(now_ms)).min(DELAY_MAX);
-        if let Some(terms) = reservation.checkout.as_ref().filter(|_| *status != Status::Cancelled) {
-            let taken = TakenStock::for_checkout(&reservation.submission, terms.debit);
+        let taken = match (lost.order.has_returned_stock(), status) {
+            (true, Status::Cancelled) => None,
+            (true, _) => reservation.taken_stock().map(|taken| taken.only_debit()),
+            (false, _) => reservation.taken_stock(),
+        };
+        if let Some(taken) = taken {
             transaction.operations.splice(..0, taken.taking());
 
-            if *status == Status::AwaitingPayment {
+            if *status == Status::AwaitingPayment && lost.order.stock() != Some(StockState::Kept) {
                 transaction = transaction.then(ORDERS, keys::taken(id), put(document::encode(&taken)?));
-                let timeout = timeout_job(id, lost.timeout_ms.map_or(PAY_WITHIN_DEFAULT, until));
+                let timeout =
+                    timeout_job(id, lost.timeout_ms.map_or(PAY_WITHIN_DEFAULT, |due_ms| until(due_ms, now_ms)));
                 let rows = queue::putting_held(timeout, now_ms)?;
                 transaction.operations.extend(rows.into_iter().map(|row| (TIMEOUTS_TABLE.to_owned(), row)));
             }
         }
 
-        let mut jobs = Vec::new();
-        for (name, job) in &lost.jobs {
-            let delay = if job.state == State::Waiting { until(job.due_ms) } else { Duration::ZERO };
-            jobs.push((self.orders.queue(name)?, NewJob::new(id.as_str(), job.body.clone()).after(delay)));
-        }
+        let jobs = self.puts_of(lost.jobs.iter())?;
         Ok(Some(ReplayWrite { transaction, jobs, result: Replayed::Created }))
     }
 
@@ -151,22 +151,28 @@ impl<'a> Replay<'a> {
 
         let id = &here.order_id;
         let value = rewritten(stored, here, &next, &lost.document.value)?;
-        let mut transaction = Transaction::default().when(ORDERS, keys::order(id), Test::Version(*version)).then(
+        let transaction = Transaction::default().when(ORDERS, keys::order(id), Test::Version(*version)).then(
             ORDERS,
             keys::order(id),
             put(value),
         );
+        let transaction = self.orders.with_stock_effect(transaction, &next, StockEffect::between(here, &next)).await?;
 
-        if here.status == Status::AwaitingPayment
-            && next.status != Status::AwaitingPayment
-            && let Some(taken) = self.orders.taken(id).await?
-        {
-            transaction = match next.status {
-                Status::Cancelled => returns::returning(transaction, id, &taken)?,
-                _ => transaction.then(ORDERS, keys::taken(id), Action::Delete),
-            };
+        let lost_requests: Vec<String> =
+            changes_missing_in(here, &lost.order).into_iter().map(|it| it.request_id).collect();
+        let is_lost = |job: &&LostJob| job.request_id.as_ref().is_some_and(|id| lost_requests.contains(id));
+        let jobs = self.puts_of(lost.jobs.iter().filter(is_lost))?;
+        Ok(Some(ReplayWrite { transaction, jobs, result: Replayed::Updated }))
+    }
+
+    fn puts_of<'j>(&self, jobs: impl Iterator<Item = &'j LostJob>) -> Result<Vec<(Queue, NewJob)>> {
+        let now_ms = self.orders.clock.wall_ms();
+        let mut puts = Vec::new();
+        for LostJob { queue, job, .. } in jobs {
+            let delay = if job.state == State::Waiting { until(job.due_ms, now_ms) } else { Duration::ZERO };
+            puts.push((self.orders.queue(queue)?, NewJob::new(job.key.as_str(), job.body.clone()).after(delay)));
         }
-        Ok(Some(ReplayWrite { transaction, jobs: Vec::new(), result: Replayed::Updated }))
+        Ok(puts)
     }
 
     /// Refuses a transaction that would take more than a stock or a balance has. A dry run remembers what it adds.
@@ -202,6 +208,11 @@ fn merged(here: &Order, lost: &Order) -> Result<Order> {
     if here.business_key != lost.business_key {
         return Err(refusal("another order has its id"));
     }
+    if here.is_erased() != lost.is_erased() {
+        return Err(refusal(
+            "only one cluster has erased its user: run `trivet order erase` here, and check the order",
+        ));
+    }
     if here.trace.iter().zip(&lost.trace).any(|(one, other)| one.to != other.to) {
         return Err(refusal(format!("it is {} in the file, but has become {} here", lost.status, here.status)));
     }
@@ -230,6 +241,7 @@ fn merged(here: &Order, lost: &Order) -> Result<Order> {
     }
     if !lost_changes.is_empty() {
         next.amount = lost.amount;
+        next.user_id.clone_from(&lost.user_id);
         lost_changes.iter().try_for_each(|change| next.fields.merge(&change.fields))?;
         for name in SERVICE_FIELDS {
             next.fields.remove(name);
@@ -238,6 +250,7 @@ fn merged(here: &Order, lost: &Order) -> Result<Order> {
             }
         }
     }
+    next.advance_stock(here.stock().max(lost.stock()))?;
 
     let content = |order: &Order| (order.status, order.amount, order.items.clone(), order.own_fields());
     if steps != Ordering::Less && !has_own_changes && content(&next) != content(lost) {
@@ -270,6 +283,11 @@ fn rewritten(mut stored: Bytes, here: &Order, next: &Order, lost: &[u8]) -> Resu
         before = after;
     }
     document::rewritten(&stored, &before, next, None)
+}
+
+/// The delay of a job that is due at this time.
+fn until(due_ms: u64, now_ms: u64) -> Duration {
+    Duration::from_millis(due_ms.saturating_sub(now_ms)).min(DELAY_MAX)
 }
 
 fn put(value: Bytes) -> Action {

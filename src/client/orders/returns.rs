@@ -9,7 +9,7 @@
 //! - A client of 0.3.0 changes only the status. The order's timeout later finds the row, and finishes that step. This is
 //!   why each checkout has a timeout, and why the list is not in the order's document: such a client would drop it.
 //!
-//! `cancelled` is final and only follows `awaiting_payment`, so an order that was paid never returns anything.
+//! `cancelled` is final and only follows `awaiting_payment`. So only a named step returns the stock of a paid order (`stock`).
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -19,9 +19,9 @@ use serde::{Deserialize, Serialize};
 use trivet_base::runtime::random_u64;
 use trivet_base::types::{Action, Error, Operation, ReadLevel, Reason, Result, Test, Transaction, Versioned};
 
-use super::document::{self, Move, Submission};
+use super::document::{self, Move, Order, Submission};
 use super::schema::{ORDERS, PRODUCT_STOCK, TIMEOUTS, USER_BALANCES};
-use super::{Amount, Orders, Status, TimeoutHold, TransitionParams, checkout_hint, keys};
+use super::{Amount, Orders, OwnFields, Status, TimeoutHold, TransitionParams, checkout_hint, keys};
 use crate::queue::{Job, Queue, TAKE_MAX, Take};
 
 /// The name of the timeout in traces.
@@ -31,6 +31,8 @@ pub(super) const WHO: &str = "timeout";
 const OVERDUE_MAX: Duration = Duration::from_secs(10 * 60);
 /// Maximum number of timeouts that are read to find the oldest.
 const OVERDUE_COUNTED_MAX: u64 = 4_096;
+/// Maximum number of attempts to cancel an order while other writes keep changing it.
+const CANCELLATIONS_MAX: usize = 8;
 
 /// What a checkout takes.
 #[derive(Debug, Serialize, Deserialize)]
@@ -38,14 +40,14 @@ pub(super) struct TakenStock {
     /// The number of pieces, by product id.
     pub(super) products: BTreeMap<String, u64>,
     /// Not called `user_id`, so that a view of orders by user cannot take this row for an order.
-    buyer: String,
+    pub(super) buyer: String,
     debit: Amount,
 }
 
 impl TakenStock {
-    pub(super) fn for_checkout(submission: &Submission, debit: Amount) -> TakenStock {
+    pub(super) fn for_checkout(submission: &Submission, fields: &OwnFields, debit: Amount) -> TakenStock {
         let mut products = BTreeMap::new();
-        for item in &submission.items {
+        for (_, item) in submission.items.iter().enumerate().filter(|(index, _)| fields.has_stock(*index)) {
             *products.entry(item.product_id.clone()).or_default() += u64::from(item.quantity);
         }
         TakenStock { products, buyer: submission.user_id.clone(), debit }
@@ -54,6 +56,19 @@ impl TakenStock {
     /// The operations that take the pieces of each product, and then the debit.
     pub(super) fn taking(&self) -> impl Iterator<Item = (String, Operation)> {
         self.additions(-1, Some(0))
+    }
+
+    /// The operations that undo those of [`TakenStock::taking`].
+    pub(super) fn giving_back(&self) -> impl Iterator<Item = (String, Operation)> {
+        self.additions(1, None)
+    }
+
+    pub(super) fn only_pieces(self) -> TakenStock {
+        TakenStock { debit: Amount::default(), ..self }
+    }
+
+    pub(super) fn only_debit(self) -> TakenStock {
+        TakenStock { products: BTreeMap::new(), ..self }
     }
 
     fn additions(&self, sign: i64, min: Option<i64>) -> impl Iterator<Item = (String, Operation)> {
@@ -74,7 +89,7 @@ pub(super) fn returning(transaction: Transaction, order_id: &str, row: &Versione
     let mut transaction =
         transaction.when(ORDERS, key.clone(), Test::Version(row.timestamp)).then(ORDERS, key, Action::Delete);
     // As the first key, a stock is not locked.
-    transaction.operations.splice(..0, taken.additions(1, None));
+    transaction.operations.splice(..0, taken.giving_back());
     Ok(transaction)
 }
 
@@ -85,7 +100,7 @@ pub enum Expired {
     Cancelled,
     /// A client of 0.3.0 had cancelled the order. Its stock and debit are now returned.
     Returned,
-    /// The order was paid, or has already returned its stock, or its timeout waits for an operator.
+    /// The order was paid, has already returned its stock, or no longer expires; or its timeout waits for an operator.
     Unchanged,
     /// The attempt has failed. The queue repeats it later.
     Failed(Error),
@@ -165,30 +180,46 @@ impl Orders {
 
     /// Cancels an unpaid order, or removes the row `taken` that a client of 0.3.0 has left.
     async fn end_time_to_pay(&self, order_id: &str, row: &Versioned) -> Result<Expired> {
-        let mut status = self.get(order_id, ReadLevel::Linearizable).await?.body.order.status;
+        let mut found = self.get(order_id, ReadLevel::Linearizable).await?.body;
+        let mut attempts = 0;
 
-        if status == Status::AwaitingPayment {
+        while found.order.status == Status::AwaitingPayment {
+            if !self.can_expire(&found.order).await? {
+                return Ok(Expired::Unchanged);
+            }
+
             let note = "not paid in time".to_owned();
             let request_id = format!("{WHO}-{:016x}", random_u64());
             let step = Move { to: Status::Cancelled, who: WHO.to_owned(), note, request_id };
-            let params = TransitionParams { order_id: order_id.to_owned(), step, if_version: None };
+            let params = TransitionParams { order_id: order_id.to_owned(), step, if_version: Some(found.version) };
             let Err(error) = self.transition(&params).await else { return Ok(Expired::Cancelled) };
 
-            // A payment or another cancellation may have come first.
-            status = self.get(order_id, ReadLevel::Linearizable).await?.body.order.status;
-            if error.reason != Reason::PreconditionFailed || status == Status::AwaitingPayment {
+            // A payment, another cancellation or a step that ends the timeout may have come first.
+            attempts += 1;
+            if error.reason != Reason::PreconditionFailed || attempts == CANCELLATIONS_MAX {
                 return Err(error);
             }
+            found = self.get(order_id, ReadLevel::Linearizable).await?.body;
         }
 
         // A paid order keeps its stock. A cancelled one returns it, unless its row `taken` has changed meanwhile.
-        if status != Status::Cancelled {
+        if found.order.status != Status::Cancelled {
             self.table(ORDERS).delete(keys::taken(order_id)).await?;
             return Ok(Expired::Unchanged);
         }
         let transaction = returning(Transaction::default(), order_id, row)?;
         let outcome = self.commit(transaction, &[]).await.map_err(checkout_hint)?.body;
         Ok(if outcome.applied { Expired::Returned } else { Expired::Unchanged })
+    }
+
+    /// Whether no step has ended the timeout of an unpaid order. An order records nothing if a client of 0.5.0 has made that
+    /// step, or if the step got its effect later.
+    async fn can_expire(&self, order: &Order) -> Result<bool> {
+        if order.stock().is_some() {
+            return Ok(false);
+        }
+        let Some(step) = order.step() else { return Ok(true) };
+        Ok(!self.steps().await?.body.0.get(&step).is_some_and(|rule| rule.ends_timeout))
     }
 }
 

@@ -10,6 +10,7 @@ use trivet_wire::admin::{NewTable, NewView};
 use trivet_wire::proto::v1::CreateTableRequest;
 
 use super::definitions;
+use super::merchant::index::INDEX_VIEWS;
 use crate::{Admin, Client};
 
 /// Orders that are not archived, by order id.
@@ -49,6 +50,11 @@ pub const PRODUCTS: &str = "products";
 
 /// Archived orders by their user, for totals that include them.
 pub const ARCHIVE_BY_USER: &str = "orders_archive_by_user";
+
+/// The optional index of all orders: by their time of creation.
+pub const INDEX_BY_TIME: &str = "order_index_by_time";
+/// The optional index of all orders: by their status, and then by their time.
+pub const INDEX_BY_STATUS: &str = "order_index_by_status";
 
 const ARCHIVE_VIEW: (&str, &str) = (
     ARCHIVE_BY_USER,
@@ -128,6 +134,46 @@ pub struct SetUp {
     pub checkout: bool,
     /// Also create the view [`ARCHIVE_BY_USER`].
     pub archived_stats: bool,
+    /// Also create the views [`INDEX_BY_TIME`] and [`INDEX_BY_STATUS`], with which pages and counts of all orders need no
+    /// scan. Each new order then writes two more rows, and each change of status moves one.
+    pub index: bool,
+}
+
+impl SetUp {
+    fn tables(&self) -> impl Iterator<Item = &'static str> {
+        TABLES.into_iter().chain(CHECKOUT_TABLES.into_iter().filter(|_| self.checkout))
+    }
+
+    /// The views, with their definitions.
+    fn views(&self) -> Vec<(&'static str, &'static str)> {
+        let index = INDEX_VIEWS.into_iter().filter(|_| self.index);
+        VIEWS.into_iter().chain(self.archived_stats.then_some(ARCHIVE_VIEW)).chain(index).collect()
+    }
+
+    /// The names of all tables and views.
+    #[doc(hidden)]
+    pub fn names(&self) -> Vec<&'static str> {
+        self.tables().chain(self.views().into_iter().map(|(name, _)| name)).collect()
+    }
+
+    /// The rights that the creation of these tables and views needs.
+    #[doc(hidden)]
+    pub fn needs(&self, missing: &[&'static str]) -> Vec<Need<'static>> {
+        let views = self.views().into_iter().filter(|(name, _)| missing.contains(name));
+        let reads = views.flat_map(|(_, definition)| sources_of(definition)).map(|source| (Right::Read, source));
+        let rights = missing.iter().map(|name| (Right::Schema, *name)).chain(reads);
+        rights.map(|(right, table)| Need::Table(right, table, Keys::ALL)).collect()
+    }
+}
+
+/// Whether this is the name of a view that [`set_up`] can create.
+#[doc(hidden)]
+pub fn is_view(name: &str) -> bool {
+    all_views().any(|(view, _)| view == name)
+}
+
+fn all_views() -> impl Iterator<Item = (&'static str, &'static str)> {
+    VIEWS.into_iter().chain([ARCHIVE_VIEW]).chain(INDEX_VIEWS)
 }
 
 /// What [`set_up`] has done with one table or view.
@@ -159,24 +205,20 @@ impl Made {
 /// Errors: `TABLE_EXISTS` if one of the names belongs to a table of another kind or to a view that does not fit (see
 /// [`check_views`]), and the errors of creating a table or view.
 pub async fn set_up(client: &Client, options: &SetUp) -> Result<Vec<(&'static str, Made)>> {
-    let views: Vec<_> = VIEWS.into_iter().chain(options.archived_stats.then_some(ARCHIVE_VIEW)).collect();
-    check_views(&client.admin(), &views.iter().map(|(name, _)| *name).collect::<Vec<_>>()).await?;
+    if options.index {
+        client.level().require(Level::MERCHANT_ORDERS, "the views of the index")?;
+    }
+    check_views(&client.admin(), &options.names()).await?;
 
-    let planned = create_all(client, &views, &SetUp { dry_run: true, ..options.clone() }).await?;
+    let planned = create_all(client, &SetUp { dry_run: true, ..options.clone() }).await?;
     let missing: Vec<&str> = planned.iter().filter(|(_, made)| *made == Made::Missing).map(|(name, _)| *name).collect();
     if options.dry_run || missing.is_empty() {
         return Ok(planned);
     }
 
     let rights = client.admin().rights().await?;
-    for name in &missing {
-        rights.require(Need::Table(Right::Schema, name, Keys::ALL))?;
-    }
-    for (_, definition) in views.iter().filter(|(name, _)| missing.contains(name)) {
-        sources_of(definition).try_for_each(|source| rights.require(Need::Table(Right::Read, source, Keys::ALL)))?;
-    }
-
-    create_all(client, &views, options).await
+    options.needs(&missing).into_iter().try_for_each(|need| rights.require(need))?;
+    create_all(client, options).await
 }
 
 /// The source tables of one of the definitions in this file.
@@ -184,19 +226,12 @@ fn sources_of(definition: &str) -> impl Iterator<Item = &str> {
     definition.lines().filter_map(|line| line.strip_prefix("table = ")).map(|name| name.trim_matches('"'))
 }
 
-async fn create_all(
-    client: &Client,
-    views: &[(&'static str, &'static str)],
-    options: &SetUp,
-) -> Result<Vec<(&'static str, Made)>> {
+async fn create_all(client: &Client, options: &SetUp) -> Result<Vec<(&'static str, Made)>> {
     let mut made = Vec::new();
-    for name in TABLES {
+    for name in options.tables() {
         made.push((name, table(client, name, options).await?));
     }
-    for name in if options.checkout { &CHECKOUT_TABLES[..] } else { &[] } {
-        made.push((*name, table(client, name, options).await?));
-    }
-    for &(name, definition) in views {
+    for (name, definition) in options.views() {
         made.push((name, view(client, name, definition, options).await?));
     }
     Ok(made)
@@ -208,8 +243,8 @@ async fn create_all(
 pub async fn check_views(admin: &Admin, names: &[&str]) -> Result<()> {
     let views = admin.views().await?;
     let mut wrong = Vec::new();
-    for (name, needed) in VIEWS.iter().chain([&ARCHIVE_VIEW]).filter(|(name, _)| names.contains(name)) {
-        let view = views.iter().find(|view| view.table.table.name == *name);
+    for (name, needed) in all_views().filter(|(name, _)| names.contains(name)) {
+        let view = views.iter().find(|view| view.table.table.name == name);
         let difference = view.and_then(|view| definitions::difference(needed, &view.definition, &view.sources));
         wrong.extend(difference.map(|difference| format!("the view {name} {difference}")));
     }
@@ -284,7 +319,7 @@ mod tests {
 
     #[test]
     fn each_order_view_definition_names_its_view_and_existing_source_tables() {
-        for (name, definition) in VIEWS.into_iter().chain([ARCHIVE_VIEW]) {
+        for (name, definition) in all_views() {
             assert!(definition.starts_with(&format!("name = \"{name}\"\n")), "{definition}");
             let sources: Vec<&str> = sources_of(definition).collect();
             assert!(!sources.is_empty());

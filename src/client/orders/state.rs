@@ -48,7 +48,7 @@ pub enum Way {
     Back,
 }
 
-/// All allowed transitions. Every other one is rejected.
+/// All allowed transitions. Only the [steps](super::Steps) of a shop can add one, which skips a status.
 pub const EDGES: [(Status, Status, Way); 11] = [
     (AwaitingPayment, Paid, Way::Forward),
     (Paid, Shipped, Way::Forward),
@@ -110,6 +110,11 @@ pub fn allowed(from: Status, origin: Option<Status>) -> impl Iterator<Item = Sta
         start == from && (way != Way::Back || origin.is_none_or(|origin| origin == end))
     };
     EDGES.into_iter().filter(leads).map(|(_, end, _)| end)
+}
+
+/// Whether a move goes forward past a status, which only the rules of a shop can allow.
+pub(super) fn skips_a_status(from: Status, to: Status) -> bool {
+    matches!((from, to), (AwaitingPayment, Shipped | Completed) | (Paid, Completed))
 }
 
 /// Rejects a transition that is not allowed. The error lists the allowed ones.

@@ -1,15 +1,17 @@
 //! A shop's named steps, such as `packed` within `paid`, and the transitions that it allows between them.
 //!
 //! The *place* of an order is its named step, or else its status. Each rule lists the places that its step can follow.
-//! Rules only narrow the transitions of `state`, so released clients understand every order.
+//! Rules add no status, so released clients understand every order.
 //!
-//! The rules are one row of the table `orders`. So they share its rights, its backups and its mirror.
+//! The rules are a row of the table `orders`. So they share its rights, its backups and its mirror. Clients of 0.5.0 refuse
+//! that row if a rule has an effect or skips a status. So it has only the part that they understand, and a second row has
+//! the whole. That row no longer counts once such a client has set other rules.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use trivet_base::types::{Answer, Error, ReadLevel, Reason, Result};
+use trivet_base::types::{Action, Answer, Error, Operation, ReadLevel, Reason, Result, Versioned, Write};
 
 use super::document::{self, Order};
 use super::schema::ORDERS;
@@ -37,8 +39,15 @@ pub struct StepRule {
     /// The status that the step lies within; `None` in the rule of a status.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub status: Option<Status>,
-    /// The steps and statuses that it can follow. A status stands for its orders without a named step.
+    /// The steps and statuses that it can follow. A status stands for its orders without a named step. An earlier status
+    /// lets orders skip those in between.
     pub after: BTreeSet<String>,
+    /// For a step within `awaiting_payment`: the order no longer expires, and keeps its stock until it is cancelled.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub ends_timeout: bool,
+    /// The order returns the pieces that its checkout has taken, unless it has done so.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub returns_stock: bool,
 }
 
 impl Steps {
@@ -52,6 +61,26 @@ impl Steps {
         self.with_rule(status.as_str(), None, after)
     }
 
+    /// Sets [`StepRule::ends_timeout`] in a rule that was added before.
+    ///
+    /// # Panics
+    ///
+    /// If there is no rule with this name.
+    pub fn ending_timeout_at(mut self, name: &str) -> Steps {
+        self.0.get_mut(name).expect("the rule is added before its effect").ends_timeout = true;
+        self
+    }
+
+    /// Sets [`StepRule::returns_stock`] in a rule that was added before.
+    ///
+    /// # Panics
+    ///
+    /// If there is no rule with this name.
+    pub fn returning_stock_at(mut self, name: &str) -> Steps {
+        self.0.get_mut(name).expect("the rule is added before its effect").returns_stock = true;
+        self
+    }
+
     /// All rules, sorted by name.
     pub fn iter(&self) -> impl Iterator<Item = (&str, &StepRule)> {
         self.0.iter().map(|(name, rule)| (name.as_str(), rule))
@@ -59,8 +88,31 @@ impl Steps {
 
     fn with_rule(mut self, name: &str, status: Option<Status>, after: &[&str]) -> Steps {
         let after = after.iter().map(|&place| place.to_owned()).collect();
-        self.0.insert(name.to_owned(), StepRule { status, after });
+        self.0.insert(name.to_owned(), StepRule { status, after, ends_timeout: false, returns_stock: false });
         self
+    }
+
+    /// The part of the rules that clients of 0.5.0 understand.
+    fn released_part(&self) -> Steps {
+        let mut part = self.clone();
+        for (name, rule) in &mut part.0 {
+            let skips = |place: &str| {
+                let statuses = self.status_of(place).zip(self.status_of(name));
+                statuses.is_some_and(|(from, to)| state::skips_a_status(from, to))
+            };
+            rule.after.retain(|place| !skips(place));
+            rule.ends_timeout = false;
+            rule.returns_stock = false;
+        }
+
+        // A rule that follows nothing is invalid, and so is a reference to a missing step.
+        while let Some(name) = part.0.iter().find(|(_, rule)| rule.after.is_empty()).map(|(name, _)| name.clone()) {
+            part.0.remove(&name);
+            for rule in part.0.values_mut().filter(|_| Status::named(&name).is_none()) {
+                rule.after.remove(&name);
+            }
+        }
+        part
     }
 
     /// The status that a place lies within; `None` for an unknown name.
@@ -97,6 +149,16 @@ impl Steps {
             return Err("follows nothing: list a step or status in `after`".into());
         }
 
+        if rule.ends_timeout && status != Status::AwaitingPayment {
+            return Err("has `ends_timeout`, but only unpaid orders have a timeout: remove it".into());
+        }
+        if rule.returns_stock && Status::named(name).is_some_and(|own| own != Status::Refunded) {
+            return Err("cannot return the stock: of the statuses, only refunded can; use a named step".into());
+        }
+        if rule.returns_stock && status == Status::AwaitingPayment {
+            return Err("cannot return the stock of an order that can still be paid: cancel the order instead".into());
+        }
+
         for place in &rule.after {
             let Some(from) = self.status_of(place) else {
                 return Err(format!("follows {place}, which is neither a status nor a step with a status"));
@@ -105,7 +167,7 @@ impl Steps {
                 continue;
             }
 
-            if !state::allowed(from, Some(status)).any(|next| next == status) {
+            if !state::allowed(from, Some(status)).any(|next| next == status) && !state::skips_a_status(from, status) {
                 return Err(format!("cannot follow {place}, because no order goes from {from} to {status}"));
             }
             // A cancellation needs further rights, which the node checks by the request alone.
@@ -144,7 +206,8 @@ impl Steps {
 
     fn allows(&self, order: &Order, from: &str, to: &str) -> bool {
         let Some(status) = self.status_of(to) else { return false };
-        let is_edge = state::allowed(order.status, order.refund_origin()).any(|next| next == status);
+        let may_skip = self.0.contains_key(to) && state::skips_a_status(order.status, status);
+        let is_edge = may_skip || state::allowed(order.status, order.refund_origin()).any(|next| next == status);
         let is_listed = self.0.get(to).is_none_or(|rule| rule.after.contains(from));
         let is_rejection = order.status == Status::Refunding && status != Status::Refunded;
         match Status::named(to) {
@@ -164,19 +227,27 @@ pub(super) fn check_name(name: &str) -> Result<()> {
     Ok(())
 }
 
+fn decoded(key: &str, row: Option<Versioned>) -> Result<Steps> {
+    let Some(row) = row else { return Ok(Steps::default()) };
+    let checked = document::decode::<Steps>(ORDERS, &row.value).and_then(|steps| steps.check().map(|()| steps));
+    checked.map_err(|_| {
+        let text = format!("the row {key} of table {ORDERS} is invalid: run `trivet order steps --set`");
+        Error::new(Reason::PreconditionFailed, text)
+    })
+}
+
 impl Orders {
     /// Returns the shop's named steps.
     pub async fn steps(&self) -> Result<Answer<Steps>> {
-        let read = self.table(ORDERS).get_with(keys::STEPS, ReadLevel::Linearizable).await;
-        let Answer { header, body: row } = read.map_err(setup_hint)?;
-        let Some(row) = row else { return Ok(Answer { header, body: Steps::default() }) };
+        let keys = [keys::STEPS.into(), keys::WHOLE_STEPS.into()];
+        let rows = self.table(ORDERS).at(ReadLevel::Linearizable).batch_get(&keys).await.map_err(setup_hint)?;
+        let Ok([Answer { header, body: part }, whole]) = <[_; 2]>::try_from(rows) else {
+            return Err(Error::internal("a read of two rows has another number of answers"));
+        };
 
-        let checked = document::decode::<Steps>(ORDERS, &row.value).and_then(|steps| steps.check().map(|()| steps));
-        let steps = checked.map_err(|_| {
-            let text = format!("the row {} of table {ORDERS} is invalid: run `trivet order steps --set`", keys::STEPS);
-            Error::new(Reason::PreconditionFailed, text)
-        })?;
-        Ok(Answer { header, body: steps })
+        let part = decoded(keys::STEPS, part)?;
+        let whole = decoded(keys::WHOLE_STEPS, whole.body)?;
+        Ok(Answer { header, body: if whole.released_part() == part { whole } else { part } })
     }
 
     /// Replaces the shop's named steps, and returns them. They hold for all later calls. Only if the shop had none, other
@@ -187,7 +258,19 @@ impl Orders {
         steps.check()?;
         self.require_order_changes("named steps").await?;
 
-        let written = self.table(ORDERS).put(keys::STEPS, document::encode(steps)?).await.map_err(setup_hint)?;
+        let put = |steps: &Steps| document::encode(steps).map(|value| Action::Put { value, ttl_ms: None });
+        let part = steps.released_part();
+        let mut whole = Action::Delete;
+        if part != *steps {
+            self.require_merchant_orders("steps that end a timeout, return stock or skip a status").await?;
+            whole = put(steps)?;
+        }
+
+        let operations = vec![
+            Operation { key: keys::STEPS.into(), action: put(&part)? },
+            Operation { key: keys::WHOLE_STEPS.into(), action: whole },
+        ];
+        let written = self.table(ORDERS).batch(Write { operations, ..Write::default() }).await.map_err(setup_hint)?;
         *self.without_steps_until.lock() = None;
         Ok(Answer { header: written.header, body: steps.clone() })
     }

@@ -9,11 +9,11 @@
 //! different step under the same request id is rejected. Request ids must be unique only within one order.
 //! A request that does more than change the status is found in the list of changes (`changes`) in the same way.
 //!
-//! The first step also decides what becomes of the stock that a checkout has taken (see `returns`).
+//! A change that returns stock (see `stock`) or puts jobs is a transaction. Every other one is a write in one shard.
 
 use bytes::Bytes;
 use trivet_base::types::{
-    Action, Answer, Condition, Error, Operation, Outcome, ReadLevel, Reason, Result, Test, Timestamp, Token,
+    Action, Answer, Condition, Error, Failed, Operation, Outcome, ReadLevel, Reason, Result, Test, Timestamp, Token,
     Transaction, Write,
 };
 
@@ -23,8 +23,9 @@ use super::own_fields::CHANGES_FIELD;
 use super::read::Found;
 use super::schema::{ORDER_KEYS, ORDERS};
 use super::steps::Steps;
-use super::update::Update;
-use super::{Orders, Status, checkout_hint, keys, returns, setup_hint};
+use super::stock::StockEffect;
+use super::update::{Update, UpdateJob};
+use super::{Orders, checkout_hint, keys, setup_hint};
 
 /// Maximum number of attempts while other writes keep changing the order. An attempt only fails if another write
 /// succeeded.
@@ -82,6 +83,16 @@ struct PlannedWrite {
     value: Bytes,
     /// The change of status, if any.
     step: Option<Step>,
+    effect: StockEffect,
+}
+
+/// The result of one attempt to write.
+enum Attempt<'a> {
+    Applied(Answer<Outcome>),
+    /// Another write has changed the order.
+    Outdated,
+    /// The queue of this job knows its key.
+    JobExists(&'a UpdateJob),
 }
 
 impl Orders {
@@ -92,24 +103,29 @@ impl Orders {
     /// step, the order's version differs from `if_version`, or the order is archived; `REQUEST_MISMATCH` if the request
     /// id was used for a different step of the order; `CONFLICT` if other writes kept changing the order.
     pub async fn transition(&self, params: &TransitionParams) -> Result<Answer<Moved>> {
-        let Move { to, who, note, request_id } = &params.step;
-        let update = Update::new(&params.order_id, request_id, who).moving_to(to.as_str());
-        let update = Update { note: note.clone(), if_version: params.if_version, ..update };
+        self.transition_by(&Update::from(params)).await
+    }
 
-        let Answer { header, body: Updated { found, repeated, step } } = self.update(&update).await?;
+    /// Like [`Orders::transition`], for an update that changes only the status. It can have further conditions.
+    #[doc(hidden)]
+    pub async fn transition_by(&self, update: &Update) -> Result<Answer<Moved>> {
+        let Answer { header, body: Updated { found, repeated, step } } = self.update(update).await?;
         let step = step.ok_or_else(|| Error::internal("a step was made but is missing in the trace"))?;
         Ok(Answer { header, body: Moved { found, step, repeated } })
     }
 
-    /// Moves an order to a status or named step, refunds a part of it, and sets own fields, in one write. If the outcome
-    /// is unknown, repeat the call with the same request id.
+    /// Moves an order to a status, a named step or another user, refunds a part of it, sets own fields, and puts jobs,
+    /// together or not at all. If the outcome is unknown, repeat the call with the same request id.
     ///
-    /// Errors: those of [`Orders::transition`]; `PRECONDITION_FAILED` also if the order is not paid, or its amount is less
-    /// than the refund.
+    /// Errors: those of [`Orders::transition`]; `PRECONDITION_FAILED` also if the order is not paid, its amount is less
+    /// than the refund, or a queue knows the key of a job.
     pub async fn update(&self, params: &Update) -> Result<Answer<Updated>> {
         params.check()?;
         if params.plain_status().is_none() {
             self.require_order_changes("named steps, partial refunds and changes of own fields").await?;
+        }
+        if params.has_merchant_parts() {
+            self.require_merchant_orders("revisions, moves to another user and jobs in updates").await?;
         }
 
         let orders = self.critical(&params.order_id);
@@ -123,11 +139,17 @@ impl Orders {
                 },
             };
 
-            let PlannedWrite { version, order, value, step } = planned;
-            let written = orders.write_step(&params.order_id, version, value, step.as_ref()).await?;
-            if written.body.applied {
-                let found = Found { order, version: written.body.timestamp, archived: false };
-                return Ok(Answer { header: written.header, body: Updated { found, step, repeated: false } });
+            match orders.write_planned(&planned, params).await? {
+                Attempt::Applied(Answer { header, body: outcome }) => {
+                    let found = Found { order: planned.order, version: outcome.timestamp, archived: false };
+                    return Ok(Answer { header, body: Updated { found, step: planned.step, repeated: false } });
+                }
+                Attempt::Outdated => {}
+                // Another attempt of this request may have put the job.
+                Attempt::JobExists(job) => match Box::pin(orders.plan_confirmed(params)).await? {
+                    UpdatePlan::Repeat(answer) => return Ok(answer),
+                    UpdatePlan::Write(_) => return Err(job_exists(job)),
+                },
             }
         }
 
@@ -169,13 +191,7 @@ impl Orders {
             let text = format!("the order is archived as {}: archived orders cannot change", order.status);
             return Err(Error::new(Reason::PreconditionFailed, text));
         }
-        if params.if_version.is_some_and(|wanted| wanted != *version) {
-            let text = format!(
-                "`if_version` does not match: the order has version {version} and is {}; read it, then decide again",
-                order.status
-            );
-            return Err(Error::new(Reason::PreconditionFailed, text));
-        }
+        params.check_conditions(&answer.body)?;
 
         let steps = match &params.to {
             Some(to) => self.steps_for(to).await?,
@@ -185,7 +201,8 @@ impl Orders {
         let step = next.trace.get(order.trace.len()).cloned();
 
         let value = document::rewritten(stored, order, &next, self.id_owner.as_deref())?;
-        Ok(UpdatePlan::Write(PlannedWrite { version: *version, order: next, value, step }))
+        let effect = StockEffect::between(order, &next);
+        Ok(UpdatePlan::Write(PlannedWrite { version: *version, order: next, value, step, effect }))
     }
 
     /// The response to a request whose id the order has recorded; `None` for a new request.
@@ -234,33 +251,66 @@ impl Orders {
         Ok(None)
     }
 
-    /// Writes the document of an order, if the order still has this version. `step` is its change of status, if any.
-    async fn write_step(
-        &self,
-        id: &str,
-        version: Timestamp,
-        value: Bytes,
-        step: Option<&Step>,
-    ) -> Result<Answer<Outcome>> {
-        let key = keys::order(id);
-        let test = Test::Version(version);
-        let action = Action::Put { value, ttl_ms: None };
-
-        // The stock lies in other tables, so only its return needs a transaction.
-        if step.is_some_and(|step| step.to == Status::Cancelled)
-            && let Some(taken) = Box::pin(self.taken(id)).await?
-        {
-            let transaction = Transaction::default().when(ORDERS, key.clone(), test).then(ORDERS, key, action);
-            return self.commit(returns::returning(transaction, id, &taken)?, &[]).await.map_err(checkout_hint);
+    /// Writes the document of an order with its effects and jobs, if the order still has the version that was read.
+    async fn write_planned<'a>(&self, planned: &PlannedWrite, params: &'a Update) -> Result<Attempt<'a>> {
+        if !params.jobs.is_empty() || matches!(planned.effect, StockEffect::Cancel | StockEffect::Return) {
+            return Box::pin(self.commit_planned(planned, params)).await;
         }
 
-        let conditions = vec![Condition { key: key.clone(), test }];
-        let mut operations = vec![Operation { key, action }];
-        if step.is_some_and(|step| (step.from, step.to) == (Some(Status::AwaitingPayment), Status::Paid)) {
+        let id = &params.order_id;
+        let key = keys::order(id);
+        let conditions = vec![Condition { key: key.clone(), test: Test::Version(planned.version) }];
+        let mut operations =
+            vec![Operation { key, action: Action::Put { value: planned.value.clone(), ttl_ms: None } }];
+        if planned.effect == StockEffect::Keep {
             operations.push(Operation { key: keys::taken(id), action: Action::Delete });
         }
-        self.table(ORDERS).batch(Write { request: None, conditions, operations }).await
+
+        let written = self.table(ORDERS).batch(Write { request: None, conditions, operations }).await?;
+        Ok(if written.body.applied { Attempt::Applied(written) } else { Attempt::Outdated })
     }
+
+    /// Like [`Orders::write_planned`], for a change that may concern other tables.
+    async fn commit_planned<'a>(&self, planned: &PlannedWrite, params: &'a Update) -> Result<Attempt<'a>> {
+        let Update { order_id: id, jobs, .. } = params;
+        let put = Action::Put { value: planned.value.clone(), ttl_ms: None };
+        let transaction = Transaction::default().when(ORDERS, keys::order(id), Test::Version(planned.version));
+        let transaction = transaction.then(ORDERS, keys::order(id), put);
+        let transaction = self.with_stock_effect(transaction, &planned.order, planned.effect).await?;
+
+        // A cluster without transactions can cancel an order that has no checkout.
+        if jobs.is_empty() && transaction.operations.len() == 1 {
+            let conditions = transaction.conditions.into_iter().map(|(_, condition)| condition).collect();
+            let operations = transaction.operations.into_iter().map(|(_, operation)| operation).collect();
+            let written = self.table(ORDERS).batch(Write { request: None, conditions, operations }).await?;
+            return Ok(if written.body.applied { Attempt::Applied(written) } else { Attempt::Outdated });
+        }
+
+        let mut puts = Vec::new();
+        for job in jobs {
+            puts.push((self.queue(&job.queue)?, job.for_order(id)));
+        }
+        let written = self.commit(transaction.clone(), &puts).await.map_err(checkout_hint)?;
+
+        // The jobs count as operations after those of the transaction.
+        let failed_job = match transaction.failed(&written.body) {
+            Some(Failed::Operation(at)) => at.checked_sub(transaction.operations.len()).and_then(|at| jobs.get(at)),
+            _ => None,
+        };
+        Ok(match failed_job {
+            _ if written.body.applied => Attempt::Applied(written),
+            Some(job) => Attempt::JobExists(job),
+            None => Attempt::Outdated,
+        })
+    }
+}
+
+fn job_exists(job: &UpdateJob) -> Error {
+    let text = format!(
+        "the queue still knows an earlier job {} of this order, so nothing has changed: give the new job another name",
+        job.label()
+    );
+    Error::new(Reason::PreconditionFailed, text)
 }
 
 /// The error for an id that no order has.

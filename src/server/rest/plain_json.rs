@@ -36,7 +36,7 @@ impl FieldContent {
     pub(super) fn for_field(field: &FieldDescriptor) -> Option<FieldContent> {
         match (field.kind(), field.parent_message().name(), field.name()) {
             // Callers only pass these back.
-            (Kind::Bytes, _, "cursor" | "page_token" | "request") => None,
+            (Kind::Bytes, _, "cursor" | "page_token" | "previous_token" | "request") => None,
             (Kind::Bytes, _, "value" | "new_value" | "if_value" | "replace" | "body" | "order_by") => Some(Self::Value),
             (Kind::Bytes, ..) => Some(Self::Text),
             (Kind::String, "FieldTest", "path") => None,

@@ -66,6 +66,9 @@ impl Edge {
             Method::GetOrder
             | Method::GetSteps
             | Method::ListUserOrders
+            | Method::ListOrders
+            | Method::CountOrders
+            | Method::ExportOrders
             | Method::UserStats
             | Method::GetProduct
             | Method::QueueRead => Usage::Read,

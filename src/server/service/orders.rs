@@ -6,7 +6,8 @@ use tonic::{Request, Response, Status};
 use trivet_base::types::{Answer, Attempts, Error, Result};
 use trivet_client::orders::schema::{ORDERS, ORDERS_BY_USER, PRODUCTS, USER_STATS};
 use trivet_client::orders::{
-    self, ArchiveParams, Checkout, ListParams, NewOrder, OwnFields, ReadParams, Steps, TransitionParams, Update,
+    self, ArchiveParams, Checkout, EraseParams, ListParams, NewOrder, OwnFields, PageParams, ReadParams, ScanParams,
+    Steps, Update,
 };
 use trivet_wire::order_page::EncodedOrderPage;
 use trivet_wire::proto::orders::v1::{self, orders_server};
@@ -127,6 +128,17 @@ impl Orders {
 
 #[tonic::async_trait]
 impl orders_server::Orders for Orders {
+    async fn set_up(&self, request: Request<v1::SetUpRequest>) -> Result<Response<v1::SetUpResponse>, Status> {
+        let (metadata, extensions, options) = request.into_parts();
+        let answer = |call: AdmittedCall| async move {
+            let made = Box::pin(call.orders().await?.set_up(&options.into())).await?;
+            let objects =
+                made.into_iter().map(|(name, made)| v1::SetUpObject { name: name.into(), state: made.as_str().into() });
+            Ok(v1::SetUpResponse { objects: objects.collect() })
+        };
+        self.0.call(Method::SetUpOrders, Effect::Change, metadata, extensions, answer).await
+    }
+
     async fn create_order(
         &self,
         mut request: Request<v1::CreateOrderRequest>,
@@ -161,7 +173,7 @@ impl orders_server::Orders for Orders {
         mut request: Request<v1::TransitionRequest>,
     ) -> Result<Response<v1::TransitionResponse>, Status> {
         self.identify(&mut request, "requestId", |message| Some(&mut message.request_id))?;
-        let work = async |orders: orders::Orders, params: TransitionParams| orders.transition(&params).await;
+        let work = async |orders: orders::Orders, update: Update| orders.transition_by(&update).await;
         self.change(Method::Transition, request, work).await
     }
 
@@ -191,12 +203,59 @@ impl orders_server::Orders for Orders {
     async fn get_order(&self, request: Request<v1::GetOrderRequest>) -> Result<Response<v1::GetOrderResponse>, Status> {
         let max = max_source_age(request.get_ref().level);
         let read = self.0.edge().metered_library_read(request.metadata());
+        let key = request.get_ref().business_key.clone();
         let work = move |orders: orders::Orders, params: ReadParams| async move {
             let orders = orders.max_source_age(max);
-            read.run(|| orders.get(&params.id, params.level)).await
+            match (params.id.is_empty(), key.is_empty()) {
+                (_, true) => read.run(|| orders.get(&params.id, params.level)).await,
+                (true, false) => Box::pin(read.run(|| orders.get_by_key(&key, params.level))).await,
+                (false, false) => Err(Error::invalid("the request has an order id and a business key: set only one")),
+            }
         };
         let place = (ORDERS, Some(request.get_ref().order_id.clone()));
         self.call(Method::GetOrder, Effect::None, place, request, work).await
+    }
+
+    async fn list_orders(
+        &self,
+        request: Request<v1::ListOrdersRequest>,
+    ) -> Result<Response<v1::ListOrdersResponse>, Status> {
+        let max = max_source_age(request.get_ref().level);
+        let read = self.0.edge().metered_library_read(request.metadata());
+        let work = move |orders: orders::Orders, params: PageParams| async move {
+            let orders = orders.max_source_age(max);
+            read.run(|| orders.page(&params)).await
+        };
+        self.call(Method::ListOrders, Effect::None, (ORDERS, None), request, work).await
+    }
+
+    async fn count_orders(
+        &self,
+        request: Request<v1::CountOrdersRequest>,
+    ) -> Result<Response<v1::CountOrdersResponse>, Status> {
+        let work = async |orders: orders::Orders, params: ScanParams| orders.count_part(&params).await;
+        self.call(Method::CountOrders, Effect::None, (ORDERS, None), request, work).await
+    }
+
+    async fn export_orders(
+        &self,
+        request: Request<v1::ExportOrdersRequest>,
+    ) -> Result<Response<v1::ExportOrdersResponse>, Status> {
+        let read = self.0.edge().metered_library_read(request.metadata());
+        let work = move |orders: orders::Orders, params: ScanParams| async move {
+            read.run(|| orders.export(&params.selection, params.page_token.as_ref())).await
+        };
+        self.call(Method::ExportOrders, Effect::None, (ORDERS, None), request, work).await
+    }
+
+    async fn erase_user(
+        &self,
+        request: Request<v1::EraseUserRequest>,
+    ) -> Result<Response<v1::EraseUserResponse>, Status> {
+        // The slow log must not keep the id of the user.
+        let effect = if request.get_ref().dry_run { Effect::None } else { Effect::Change };
+        let work = async |orders: orders::Orders, params: EraseParams| orders.erase_part(&params).await;
+        self.call(Method::EraseUser, effect, (ORDERS, None), request, work).await
     }
 
     async fn user_stats(
@@ -211,7 +270,7 @@ impl orders_server::Orders for Orders {
             let orders = orders.max_source_age(max);
             match with_archived {
                 true => read.run(|| orders.totals_with_archived(&id, level)).await,
-                false => orders.totals(&id, level).await,
+                false => read.run(|| orders.totals(&id, level)).await,
             }
         };
 

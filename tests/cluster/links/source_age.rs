@@ -71,7 +71,10 @@ async fn read_everywhere(site: &Site, client: &Client, max: Duration) -> Vec<Res
             Ok(pages) => pages.into_inner().message().await.map(|page| page?.header),
             Err(status) => Err(status),
         },
-        orders.get_order(GetOrderRequest { order_id: "o-1".into(), level }).await.map(|one| one.into_inner().header),
+        orders
+            .get_order(GetOrderRequest { order_id: "o-1".into(), level, ..Default::default() })
+            .await
+            .map(|one| one.into_inner().header),
         orders.list_user_orders(list).await.map(|answer| answer.into_inner().header),
     ];
     let mut all = Vec::from(grpc.map(|result| result.map(source_age).map_err(|status| reason(&status))));

@@ -21,7 +21,8 @@ const ORDER: &str = concat!(
 /// Texts that change the meaning or the validity of a document, with `|` between them.
 const INSERTS: &str = concat!(
     "| |\n|0|9|-|.|e1|,|:|\"|\\|\\n|\\u0061|{|}|[|]|a|null|",
-    r#","a":1|,"":1|,"trace":1|,"price":1.00|,"quantity":1|,"status":"paid"|,"trivet_credit":1.00|,"trivet_changes":[]"#
+    r#","a":1|,"":1|,"trace":1|,"price":1.00|,"quantity":1|,"status":"paid"|,"trivet_credit":1.00|,"trivet_changes":[]"#,
+    r#"|,"trivet_currency":"EUR"|,"trivet_currency":1|,"trivet_no_stock":true|,"trivet_erased":true"#
 );
 
 fn encoded(listed: Listed) -> FieldWriter {

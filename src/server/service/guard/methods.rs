@@ -292,8 +292,9 @@ pub const METHODS: &[MethodRecord] = &[
     method!(
         "/trivet.orders.v1.Orders/GetOrder",
         Read,
-        by!((), |scope, ()| scope.reads(&[ORDERS, ORDERS_ARCHIVE])),
-        Exempt
+        by!(orders::GetOrderRequest, rights::get_order),
+        Exempt,
+        console
     ),
     method!(
         "/trivet.orders.v1.Orders/ListUserOrders",
@@ -301,6 +302,28 @@ pub const METHODS: &[MethodRecord] = &[
         by!(orders::ListUserOrdersRequest, |scope, request| scope.reads_tag(ORDERS_BY_USER, &request.user_id)),
         Exempt
     ),
+    method!(
+        "/trivet.orders.v1.Orders/ListOrders",
+        Read,
+        by!(orders::ListOrdersRequest, |scope, request| rights::select_orders(scope, request.selection)),
+        Exempt,
+        console
+    ),
+    method!(
+        "/trivet.orders.v1.Orders/CountOrders",
+        Read,
+        by!(orders::CountOrdersRequest, |scope, request| rights::select_orders(scope, request.selection)),
+        Exempt,
+        console
+    ),
+    method!(
+        "/trivet.orders.v1.Orders/ExportOrders",
+        Read,
+        by!(orders::ExportOrdersRequest, |scope, request| rights::select_orders(scope, request.selection)),
+        Exempt
+    ),
+    method!("/trivet.orders.v1.Orders/EraseUser", Change, by!(orders::EraseUserRequest, rights::erase_user), Exempt),
+    method!("/trivet.orders.v1.Orders/SetUp", Change, by!(orders::SetUpRequest, rights::set_up_orders), Exempt),
     method!("/trivet.orders.v1.Orders/UserStats", Read, by!(orders::UserStatsRequest, rights::user_stats), Exempt),
     method!(
         "/trivet.orders.v1.Orders/GetProduct",

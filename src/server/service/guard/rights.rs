@@ -5,8 +5,9 @@ use std::fmt::Debug;
 use trivet_base::access::Right::{self, Cluster, Read, Schema, Users, Write};
 use trivet_base::access::{Keys, Need, Principal};
 use trivet_base::catalog::Directory;
-use trivet_base::types::{Edition, Error, Result, percent_encoded};
-use trivet_client::orders::schema::{ARCHIVE_BY_USER, CHECKOUT_TABLES, PRODUCT_STOCK, USER_BALANCES};
+use trivet_base::types::{Edition, Error, Reason, Result, percent_encoded};
+use trivet_client::orders::EraseParams;
+use trivet_client::orders::schema::{ARCHIVE_BY_USER, CHECKOUT_TABLES, PRODUCT_STOCK, SetUp, USER_BALANCES};
 use trivet_client::orders::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, USER_STATS};
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
 use trivet_projection::Definition;
@@ -233,23 +234,63 @@ pub(super) fn checkout(scope: &RightsScope<'_>, request: orders::CheckoutRequest
     scope.reads(&[ORDERS_ARCHIVE]).map(|_| recorded)
 }
 
+/// The node creates the tables under its own name, which needs no approval. So it refuses while others would need one.
+pub(super) fn set_up_orders(scope: &RightsScope<'_>, request: orders::SetUpRequest) -> Checked {
+    let options = SetUp::from(request);
+    let mut missing = options.names();
+    missing.iter().try_for_each(|name| scope.sees(name).map(drop))?;
+    missing.retain(|name| !scope.directory.name_is_taken(name));
+    if options.dry_run || missing.is_empty() {
+        return Ok(None);
+    }
+
+    options.needs(&missing).into_iter().try_for_each(|need| scope.caller.require(need))?;
+    if scope.directory.approvals().on {
+        let text = "new tables need approval, which this call cannot ask for: run `trivet order setup`";
+        return Err(Error::new(Reason::ApprovalRequired, text));
+    }
+    Ok(Some(format!("{request:?}")))
+}
+
+pub(super) fn get_order(scope: &RightsScope<'_>, request: orders::GetOrderRequest) -> Checked {
+    if !request.business_key.is_empty() {
+        scope.reads(&[ORDER_KEYS])?;
+    }
+    scope.reads(&[ORDERS, ORDERS_ARCHIVE])
+}
+
+/// The views that these calls read show nothing that the table lacks.
+pub(super) fn select_orders(scope: &RightsScope<'_>, selection: Option<orders::OrderSelection>) -> Checked {
+    let with_archived = selection.is_some_and(|selection| selection.with_archived);
+    scope.reads(if with_archived { &[ORDERS, ORDERS_ARCHIVE] } else { &[ORDERS] })
+}
+
+/// The audit log records who has erased a user, but not which one.
+pub(super) fn erase_user(scope: &RightsScope<'_>, request: orders::EraseUserRequest) -> Checked {
+    EraseParams::needs(request.dry_run).into_iter().try_for_each(|need| scope.caller.require(need))?;
+    Ok((!request.dry_run).then(|| ORDERS.to_owned()))
+}
+
 pub(super) fn user_stats(scope: &RightsScope<'_>, request: orders::UserStatsRequest) -> Checked {
     let views: &[&str] = if request.with_archived { &[ORDERS_BY_USER, ARCHIVE_BY_USER] } else { &[USER_STATS] };
     views.iter().try_fold(None, |_, view| scope.reads_tag(view, &request.user_id))
 }
 
 pub(super) fn transition(scope: &RightsScope<'_>, request: orders::TransitionRequest) -> Checked {
-    change_order(scope, &request.order_id, request.to() == orders::OrderStatus::Cancelled)
+    change_order(scope, &request.order_id, request.to() == orders::OrderStatus::Cancelled, &[])
 }
 
 pub(super) fn update_order(scope: &RightsScope<'_>, request: orders::UpdateOrderRequest) -> Checked {
-    change_order(scope, &request.order_id, request.to() == trivet_client::orders::Status::Cancelled.as_str())
+    let cancels = request.to() == trivet_client::orders::Status::Cancelled.as_str();
+    let queues: Vec<String> = request.jobs.iter().map(|job| table_of_queue(&job.queue)).collect();
+    change_order(scope, &request.order_id, cancels, &queues)
 }
 
 /// The request does not say whether a checkout has made the order. So every cancellation needs the rights to return stock
-/// and money, if the cluster has these tables.
-fn change_order(scope: &RightsScope<'_>, order_id: &str, cancels: bool) -> Checked {
+/// and money, if the cluster has these tables. A named step that returns stock needs none: the shop has decided that.
+fn change_order(scope: &RightsScope<'_>, order_id: &str, cancels: bool, queues: &[String]) -> Checked {
     let mut tables = vec![ORDERS];
+    tables.extend(queues.iter().map(String::as_str));
     if cancels {
         tables.extend([PRODUCT_STOCK, USER_BALANCES].into_iter().filter(|name| scope.directory.name_is_taken(name)));
     }
