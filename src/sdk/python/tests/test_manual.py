@@ -1,6 +1,5 @@
 """The examples of the manual run, and pass a user's strict type check against the installed package."""
 
-import os
 import re
 import subprocess
 import sys
@@ -26,7 +25,6 @@ def program(tmp_path):
 @pytest.mark.parametrize("meaning", ["", "copy"])
 def test_the_examples_run_without_a_warning(program, trivet_endpoints, monkeypatch, meaning):
     monkeypatch.setenv("TRIVET_ROW_JSON", meaning)
-    subprocess.run([os.environ["TRIVET_BINARY"], "order", "setup", "--checkout", "--shards", "1"], check=True)
     # pytest runs the program when it imports it, and then the test at its end.
     command = [sys.executable, "-m", "pytest", "--quiet", program.name]
     ran = subprocess.run(command, cwd=program.parent, capture_output=True, text=True, check=False)

@@ -266,6 +266,21 @@ def test_scans_follow_a_model_across_shards(db, name):
     assert table.scan(limit=0).all() == []
 
 
+def test_a_cursor_leads_back_to_the_page_before(db, name):
+    table = db.create_table(name, "range", split_points=["3"])
+    for number in range(6):
+        table.put(str(number), {"user": "ana", "at": number})
+    source = {"table": name, "partition_by": "user", "order_by": ["at"]}
+    view = db.create_view({"name": f"{name}_view", "kind": "rekeyed", "shards": 1, "sources": [source]})
+
+    for rows in (table.scan, lambda **options: view.lookup("ana", **options)):
+        start_of_third = rows(limit=4).page().cursor
+        second = rows(limit=2, reverse=True, cursor=start_of_third).page()
+        first = rows(limit=2, reverse=True, cursor=second.cursor).page()
+        assert [row.json["at"] for row in second.items + first.items] == [3, 2, 1, 0]
+        assert [row.json["at"] for row in rows(cursor=second.cursor)] == [2, 3, 4, 5]
+
+
 def test_views_are_read_by_value(db, table, name):
     for number in range(4):
         table.put(f"s{number}", {"user": "a b", "at": number})
@@ -278,6 +293,8 @@ def test_views_are_read_by_value(db, table, name):
         (b"s2", {"at": 2}, 2),
     ]
     assert len(view.scan(tag="a b").all()) == 4 and view.lookup(42).all() == []
+    assert (view.count("a b"), view.count(42), view.count("a b", where=[("at", ">=", 1), ("at", "<", 3)])) == (4, 0, 2)
+    assert view.count("a b", where=[("at", ">=", 1)], filter=[("at", "!=", 2)]) == 2
     with pytest.raises(trivet.AlreadyExists):
         db.create_view(definition)
     toml = f'name = "{view.name}"\nkind = "rekeyed"\nshards = 1\n[[sources]]\ntable = "{name}"\npartition_by = "at"'
@@ -330,6 +347,39 @@ def test_a_change_of_json_is_stored_and_reaches_no_other_row(connect, table, nam
         assert "balance" not in {**row.json, **row.exact_json} and pickle.loads(pickle.dumps(row)) == row
 
 
+class Model:
+    """Dumps its fields as a model of Pydantic 2 does. Each field is given in both modes."""
+
+    def __init__(self, **fields):
+        self.fields = fields
+
+    def model_dump(self, *, mode="python", by_alias=False):
+        assert by_alias
+        return {name: as_json if mode == "json" else native for name, (native, as_json) in self.fields.items()}
+
+
+class Secret:
+    def get_secret_value(self):
+        return "key"
+
+
+def test_a_pydantic_model_is_stored_with_numbers_for_its_decimals(table):
+    at = datetime(2026, 1, 2, tzinfo=timezone.utc)
+    model = Model(
+        prices=({1: [Decimal("1.50")]}, {"1": ["1.50"]}), at=(at, "2026-01-02T00:00:00Z"), tags=({"a"}, ["a"])
+    )
+    table.put("k", [model])
+    assert table.get("k").text == '[{"prices":{"1":[1.50]},"at":"2026-01-02T00:00:00+00:00","tags":["a"]}]'
+
+    table.put("k", Model(serialized=(Decimal(1), "$1"), sizes=({Decimal("0.5")}, ["0.5"])))
+    assert table.get("k").text == '{"serialized":"$1","sizes":[0.5]}'
+
+    with pytest.raises(TypeError, match="asterisks"):
+        table.put("k", Model(password=(Secret(), "**********")))
+    with pytest.raises(ValueError):
+        table.put("k", Model(weight=(math.nan, None)))
+
+
 def test_values_may_be_dataclasses_dates_and_uuids(table):
     line = dataclasses.make_dataclass("Line", ["id", "at", "price", "size", "by_day"])
     at, size = datetime(2024, 3, 1, 7, tzinfo=timezone.utc), enum.Enum("Size", {"SMALL": "s"}).SMALL
@@ -348,7 +398,8 @@ def test_a_table_gets_and_loses_a_family_and_an_owner(db, name, monkeypatch):
     info = db.alter_table(name, beside="", owner="")
     assert (info.owner, info.family) == (None, ())
 
-    monkeypatch.setattr("trivet._core.definitions.LOCALITY_LEVEL", 1_000)
+    monkeypatch.setattr("trivet.aio._client.LEVEL_OF_LOCALITY", 1_000)
+    monkeypatch.setattr("trivet._sync._client.LEVEL_OF_LOCALITY", 1_000)
     with pytest.raises(trivet.Invalid, match="cluster upgrade"):
         db.alter_table(name, owner="user")
 

@@ -12,6 +12,7 @@ from subprocess import PIPE
 import pytest
 
 import trivet
+from trivet._lazy_orders import set_up_on_demand
 
 # Prints the endpoint, and ends with its input. So the node also ends if the tests are killed.
 _COMMAND = "import os, sys; print(os.environ['TRIVET_ENDPOINTS'], flush=True); sys.stdin.read()"
@@ -57,6 +58,7 @@ def trivet_endpoints(monkeypatch: pytest.MonkeyPatch) -> Iterator[str]:
 
 @pytest.fixture
 def trivet_db(trivet_endpoints: str) -> Iterator[trivet.Client]:
-    """A client of an empty cluster for this test."""
+    """A client of an empty cluster for this test. It sets up orders and checkouts when it first needs them."""
     with trivet.connect(trivet_endpoints) as db:
+        set_up_on_demand(db)
         yield db

@@ -403,6 +403,8 @@ class Item:
     """The price of one piece. Orders from the cluster have a `Decimal`."""
     fields: dict[str, Any] = field(default_factory=dict, hash=False)
     """Fields of your own, such as a merchant."""
+    no_stock: bool = False
+    """The item has no stock, such as shipping or a download, so a checkout takes none."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -424,11 +426,15 @@ class StepRule:
     """The steps and statuses that it can follow. A status stands for its orders without a named step."""
     status: str | None = None
     """The status that the step lies within. `None` in the rule of a status."""
+    ends_timeout: bool = False
+    """For a step within `awaiting_payment`: the order no longer expires, and keeps its stock."""
+    returns_stock: bool = False
+    """The order returns the pieces that its checkout has taken, unless it has done so."""
 
 
 @dataclass(frozen=True, slots=True)
 class OrderChange:
-    """A named step, a partial refund or a change of own fields, as the order records it."""
+    """An update, as the order records it."""
 
     at: datetime
     who: str
@@ -438,6 +444,12 @@ class OrderChange:
     refund: Decimal | None
     fields: dict[str, Any]
     """The own fields that were set."""
+    user: str | None = None
+    """The user that the order moved to."""
+    former_user: str | None = None
+    """The user that the order had before that move."""
+    jobs: list[str] = field(default_factory=list)
+    """The jobs that were put, each as `QUEUE` or `QUEUE/NAME`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -457,9 +469,9 @@ class Order:
     created: datetime
     updated: datetime
     trace: list[Step]
-    """All steps, oldest first. Empty in lists."""
+    """All steps, oldest first. Empty in `of_user`."""
     version: int
-    """In lists: the version of the view's row, which `transition` does not accept."""
+    """In `of_user`: the version of the view's row, which does not work as `if_version`. Use `revision`."""
     duplicate: bool = False
     """Another request had already submitted the order with this business key."""
     archived: bool = False
@@ -470,9 +482,50 @@ class Order:
     step: str | None = None
     """The named step within the status."""
     changes: list[OrderChange] = field(default_factory=list)
-    """Named steps, partial refunds and changes of own fields, oldest first. Empty in lists."""
+    """The updates, oldest first. Empty in `of_user`."""
     repeated: bool = field(default=False, compare=False)
     """From `transition` and `update`: an earlier attempt with this request id had already made the change."""
+    revision: int = field(default=0, compare=False)
+    """Grows with each change, and is the same in every list. Pass it as `if_revision`. A node of 0.5 gives 0."""
+    currency: str | None = None
+    """The currency of all amounts of the order, such as `EUR`."""
+    erased: bool = False
+    """The user of the order was erased."""
+
+
+@dataclass(frozen=True, slots=True)
+class OrderPage:
+    """A page of orders. It can be short or even empty without being the last one."""
+
+    orders: list[Order]
+    next: str | None
+    """The token of the next page. `None` at the end."""
+    previous: str | None
+    """The token of the page before. `None` at the start."""
+    unreadable: int = 0
+    """The number of rows that the page leaves out, because they are not valid orders."""
+
+
+@dataclass(frozen=True, slots=True)
+class Erasure:
+    """What `Orders.erase` has done, or would do."""
+
+    order_ids: list[str]
+    """The orders of the user, live or archived."""
+    open: int
+    """How many of them are not completed, cancelled or refunded."""
+    new_user: str | None
+    """The random id that they have in place of the user's. `None` in a dry run."""
+
+
+@dataclass(frozen=True, slots=True)
+class CurrencyTotals:
+    """The totals of a user's orders in one currency. The fields are those of `UserStats`."""
+
+    orders: int
+    spent: Decimal
+    credited: Decimal
+    net: Decimal
 
 
 @dataclass(frozen=True, slots=True)
@@ -481,12 +534,17 @@ class UserStats:
 
     orders: int
     spent: Decimal
+    """Like `credited` and `net`, it covers only the orders in `currency`."""
     first: datetime | None
     last: datetime | None
     credited: Decimal | None = field(default=None, compare=False)
     """The sum of the credit notes. `None` if 0.4 or an older release has created the view `user_stats`."""
     net: Decimal | None = field(default=None, compare=False)
     """`spent` minus `credited`."""
+    currency: str | None = None
+    """The currency of the newest of these orders."""
+    currencies: dict[str | None, CurrencyTotals] = field(default_factory=dict, hash=False)
+    """The totals in each currency, with the key `None` for orders without one. Empty if no order names a currency."""
 
 
 @dataclass(frozen=True, slots=True)

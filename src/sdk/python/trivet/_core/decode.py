@@ -16,7 +16,10 @@ _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 _MILLIS_MAX = 253_402_300_799_999
 ORDER_STATUSES: tuple[str, ...] = get_args(results.OrderStatus)
 # Nodes list these among the own fields of an order, for older libraries.
-_SERVICE_FIELDS = ("trivet_credit", "trivet_refunded", "trivet_steps")
+_SERVICE_FIELDS = frozenset(
+    ("trivet_credit", "trivet_refunded", "trivet_steps", "trivet_currency", "trivet_stock", "trivet_erased")
+)
+_SERVICE_FIELDS_OF_ITEMS = frozenset(("trivet_no_stock",))
 _JOB_STATES = ("waiting", "leased", "dead", "done", "cancelled")
 _VIEW_STATES = ("building", "ready", "rebuilding", "paused")
 
@@ -192,18 +195,14 @@ def order(
     found: orders.Order, version: int, duplicate: bool = False, archived: bool = False, repeated: bool = False
 ) -> results.Order:
     """An order."""
-    fields = _fields(found.fields)
-    for name in _SERVICE_FIELDS:
-        fields.pop(name, None)
-
     return results.Order(
         id=found.order_id,
         key=found.business_key,
         user=found.user_id,
         status=_name(ORDER_STATUSES, found.status),
         amount=Decimal(found.amount),
-        items=[results.Item(i.product_id, i.quantity, amount(i.price), _fields(i.fields)) for i in found.items],
-        fields=fields,
+        items=[_item(item) for item in found.items],
+        fields=_fields(found.fields, _SERVICE_FIELDS),
         created=moment(found.created_ms),
         updated=moment(found.updated_ms),
         trace=[_step(step) for step in found.trace],
@@ -215,6 +214,23 @@ def order(
         step=found.step or None,
         changes=[_order_change(change) for change in found.changes],
         repeated=repeated,
+        revision=found.revision,
+        currency=found.currency or None,
+        erased=found.erased,
+    )
+
+
+def user_stats(answer: orders.UserStatsResponse) -> results.UserStats:
+    """The totals of a user."""
+    return results.UserStats(
+        orders=answer.orders,
+        spent=Decimal(answer.spent or 0),
+        first=moment(answer.first_ms) if answer.HasField("first_ms") else None,
+        last=moment(answer.last_ms) if answer.HasField("last_ms") else None,
+        credited=amount(answer.credited),
+        net=amount(answer.net),
+        currency=answer.currency or None,
+        currencies={totals.currency or None: _currency_totals(totals) for totals in answer.currencies},
     )
 
 
@@ -225,16 +241,37 @@ def amount(digits: str) -> Decimal | None:
 
 def step_rule(rule: orders.StepRule) -> results.StepRule:
     """The rule of a named step."""
-    return results.StepRule(list(rule.after), _name(ORDER_STATUSES, rule.status) if rule.status else None)
+    status = _name(ORDER_STATUSES, rule.status) if rule.status else None
+    return results.StepRule(list(rule.after), status, rule.ends_timeout, rule.returns_stock)
 
 
-def _fields(document: str) -> dict[str, Any]:
-    return documents.parse(document) if document else {}
+def _fields(document: str, reserved: frozenset[str] = frozenset()) -> dict[str, Any]:
+    fields: dict[str, Any] = documents.parse(document) if document else {}
+    for name in reserved:
+        fields.pop(name, None)
+    return fields
+
+
+def _item(item: orders.Item) -> results.Item:
+    fields = _fields(item.fields, _SERVICE_FIELDS_OF_ITEMS)
+    return results.Item(item.product_id, item.quantity, amount(item.price), fields, item.no_stock)
+
+
+def _currency_totals(totals: orders.CurrencyTotals) -> results.CurrencyTotals:
+    return results.CurrencyTotals(totals.orders, Decimal(totals.spent), Decimal(totals.credited), Decimal(totals.net))
 
 
 def _order_change(change: orders.OrderChange) -> results.OrderChange:
     return results.OrderChange(
-        moment(change.at_ms), change.who, change.note, change.to or None, amount(change.refund), _fields(change.fields)
+        at=moment(change.at_ms),
+        who=change.who,
+        note=change.note,
+        to=change.to or None,
+        refund=amount(change.refund),
+        fields=_fields(change.fields),
+        user=change.user_id or None,
+        former_user=change.former_user_id or None,
+        jobs=list(change.jobs),
     )
 
 

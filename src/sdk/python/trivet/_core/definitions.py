@@ -1,17 +1,6 @@
-"""Compares the table or view that a caller wants with the existing one, and with what the cluster supports."""
+"""Compares the table or view that a caller wants with the existing one."""
 
 from trivet._proto import admin
-from trivet.errors import Invalid
-
-# The feature level that brought families and owners.
-LOCALITY_LEVEL = 5
-
-
-def require_locality(level: int) -> None:
-    """Raises `Invalid` unless a cluster at this feature level has families and owners."""
-    if level < LOCALITY_LEVEL:
-        text = f"families and owners need feature level {LOCALITY_LEVEL}: run `trivet cluster upgrade` first"
-        raise Invalid(text)
 
 
 def differences(wanted: admin.CreateTableRequest | admin.CreateViewRequest, found: admin.TableInfo) -> list[str]:

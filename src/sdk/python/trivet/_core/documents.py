@@ -12,7 +12,7 @@ from functools import partial
 from typing import Any
 from uuid import UUID
 
-from trivet._core import spellings
+from trivet._core import models, spellings
 
 _ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
 _SCALARS = frozenset((str, int, float, bool, type(None)))
@@ -135,6 +135,8 @@ def _encode(given: object, in_object: bool = False) -> str:
         return _encode({field.name: getattr(given, field.name) for field in dataclasses.fields(given)})
     if isinstance(given, (str, int, float)):
         return _ENCODER.encode(given)
+    if models.is_model(given):
+        return _encode(models.document_of(given))
     raise TypeError(f"JSON has no form for a {type(given).__name__}: convert it to a dict, list, str or number")
 
 

@@ -117,6 +117,13 @@ def value(given: object) -> bytes:
     return stored
 
 
+def flag(name: str, given: object) -> bool:
+    """A truth value. A text such as `"false"` must not count as true."""
+    if not isinstance(given, bool):
+        raise wrong_type(name, "a bool", given)
+    return given
+
+
 def integer(name: str, given: object, least: int = 0, most: int = UINT64_MAX) -> int:
     """An integer within bounds."""
     if isinstance(given, bool) or not isinstance(given, int):
@@ -245,11 +252,11 @@ def cursor_text(cursor: bytes) -> str:
     return base64.urlsafe_b64encode(cursor).rstrip(b"=").decode()
 
 
-def cursor_bytes(given: object) -> bytes:
+def cursor_bytes(given: object, name: str = "the cursor") -> bytes:
     """The inverse of `cursor_text`."""
-    cursor = text("the cursor", given)
+    cursor = text(name, given)
     if not re.fullmatch(r"[\w-]+", cursor, re.ASCII) or len(cursor) % 4 == 1:
-        raise ValueError("the cursor is damaged: pass it exactly as the client has returned it")
+        raise ValueError(f"{name} is damaged: pass it exactly as the client has returned it")
     return base64.urlsafe_b64decode(cursor + "==")
 
 

@@ -31,6 +31,10 @@ _V1, _ORDERS = "/trivet.v1.", "/trivet.orders.v1.Orders/"
 _QUEUE, _LEASES = "/trivet.queue.v1.Queue/", "/trivet.queue.v1.Leases/"
 # For methods that make several calls themselves, or whose lost answer leaves jobs leased.
 _SLOW = 3.0
+# For methods that scan tables.
+_SCANNING = 10.0
+# Least timeout of a change of tables and views, which waits for elections.
+DEFINE_TIMEOUT = 30.0
 
 # `Int32Value` has the encoding of `HealthCheckResponse`, which saves a dependency.
 HEALTH = Method("/grpc.health.v1.Health/Check", Int32Value)
@@ -64,6 +68,7 @@ CREATE_VIEW = Method(_V1 + "View/Create", admin.ViewInfo, "once")
 LIST_VIEWS = Method(_V1 + "View/List", admin.ListViewsResponse, attempt=10.0)
 DESCRIBE_VIEW = Method(_V1 + "View/Describe", admin.ViewInfo, attempt=10.0)
 
+SET_UP_ORDERS = Method(_ORDERS + "SetUp", orders.SetUpResponse, "repeatable", attempt=DEFINE_TIMEOUT)
 CREATE_ORDER = Method(_ORDERS + "CreateOrder", orders.CreateOrderResponse, "repeatable")
 CHECKOUT = Method(_ORDERS + "Checkout", orders.CheckoutResponse, "repeatable")
 TRANSITION = Method(_ORDERS + "Transition", orders.TransitionResponse, "repeatable")
@@ -71,7 +76,12 @@ UPDATE_ORDER = Method(_ORDERS + "UpdateOrder", orders.UpdateOrderResponse, "repe
 GET_STEPS = Method(_ORDERS + "GetSteps", orders.StepsResponse)
 SET_STEPS = Method(_ORDERS + "SetSteps", orders.StepsResponse, "repeatable")
 GET_ORDER = Method(_ORDERS + "GetOrder", orders.GetOrderResponse)
-LIST_ORDERS = Method(_ORDERS + "ListUserOrders", orders.ListUserOrdersResponse)
+LIST_USER_ORDERS = Method(_ORDERS + "ListUserOrders", orders.ListUserOrdersResponse)
+LIST_ORDERS = Method(_ORDERS + "ListOrders", orders.ListOrdersResponse, attempt=_SCANNING)
+COUNT_ORDERS = Method(_ORDERS + "CountOrders", orders.CountOrdersResponse, attempt=_SCANNING)
+EXPORT_ORDERS = Method(_ORDERS + "ExportOrders", orders.ExportOrdersResponse, attempt=_SCANNING)
+ERASE_USER = Method(_ORDERS + "EraseUser", orders.EraseUserResponse, "repeatable", attempt=_SCANNING)
+PLAN_ERASURE = Method(_ORDERS + "EraseUser", orders.EraseUserResponse, attempt=_SCANNING)
 USER_STATS = Method(_ORDERS + "UserStats", orders.UserStatsResponse)
 GET_PRODUCT = Method(_ORDERS + "GetProduct", orders.GetProductResponse)
 

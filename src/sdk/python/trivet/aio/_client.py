@@ -9,7 +9,7 @@ from google.protobuf.message import Message
 
 from trivet._core import decode, inputs, methods, options
 from trivet._core.clock import monotonic, now_ms
-from trivet._core.definitions import differences, require_locality
+from trivet._core.definitions import differences
 from trivet._core.documents import to_json
 from trivet._core.failures import is_temporary
 from trivet._core.inputs import Key, Seconds
@@ -30,8 +30,8 @@ from trivet.results import Decision, QueueInfo, TableInfo, ViewInfo
 
 T = TypeVar("T")
 
-# Least timeout of a change of tables and views, which waits for elections.
-DEFINE_TIMEOUT = 30.0
+# The feature level that brought families and owners.
+LEVEL_OF_LOCALITY = 5
 # Attempts to create a table or view that may exist. Concurrent creations can interrupt each other.
 CREATIONS_MAX = 3
 QUEUES_PER_PAGE = 100
@@ -217,10 +217,8 @@ class Client(Handle):
         return table
 
     async def _check_locality_level(self, request: admin.CreateTableRequest | admin.AlterTableRequest) -> None:
-        # A node of an older release would ignore these fields and report success.
         if request.beside or request.owner:
-            topology = await self._cores.current().call(methods.TOPOLOGY, admin.TopologyRequest(), self._origin)
-            require_locality(topology.level)
+            await self._cores.current().require_level(LEVEL_OF_LOCALITY, "families and owners", self._origin)
 
     async def _compare_table(self, wanted: admin.CreateTableRequest) -> None:
         request = admin.DescribeTableRequest(name=wanted.name)
@@ -396,7 +394,7 @@ class Client(Handle):
         return await self._cores.current().call(method, request, self._defining())
 
     def _defining(self) -> Origin:
-        return self.within(max(self._origin.timeout, DEFINE_TIMEOUT))._origin
+        return self.within(max(self._origin.timeout, methods.DEFINE_TIMEOUT))._origin
 
 
 def _warn_of_view(name: str, view: admin.ViewInfo | None) -> bool:

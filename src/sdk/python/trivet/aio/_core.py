@@ -7,7 +7,7 @@ import logging
 import os
 import secrets
 import weakref
-from collections.abc import Hashable, Iterable
+from collections.abc import Callable, Hashable, Iterable
 from typing import TYPE_CHECKING
 
 from google.protobuf.message import Message
@@ -28,7 +28,7 @@ from trivet.aio._node import CHECK_EVERY, Node
 from trivet.aio._nodes import PROBE_TIMEOUT, PROBER, Nodes
 from trivet.aio._probes import Probes
 from trivet.aio._window import Window
-from trivet.errors import Error, Unavailable
+from trivet.errors import Error, Invalid, Unavailable
 
 if TYPE_CHECKING:
     from trivet.aio._loading import Flight
@@ -186,6 +186,17 @@ class Core:
             if changed:
                 self.forget(keys)
 
+    async def require_level(self, needed: int, features: str, origin: Origin) -> None:
+        """Raises `Invalid` below a feature level. An older node would ignore the new fields, and report success."""
+        if self.map.level >= needed:
+            return
+
+        # The cluster may have been upgraded since the client got its map.
+        topology = await self.call(methods.TOPOLOGY, admin.TopologyRequest(), origin)
+        self.map.learn(topology)
+        if topology.level < needed:
+            raise Invalid(f"{features} need feature level {needed}: run `trivet cluster upgrade` first")
+
     def explain_miss(self, table: str, key: bytes) -> None:
         """Warns once if the table is a view, and no view can have this key."""
         if self.map.is_view(table) and not key.startswith(b"{") and table not in self._explained:
@@ -268,6 +279,8 @@ class Cores:
 
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
+        self.new_core: Callable[[Settings], Core] = Core
+        """The fixtures for pytest replace it."""
         self.row_json = settings.row_json
         self._cores: dict[Hashable, tuple[int, Core]] = {}
         self.closed = False
@@ -282,7 +295,7 @@ class Cores:
             if self.closed:
                 raise RuntimeError("the client is closed")
             _close(self._cores, filter(runtime.has_ended, list(self._cores)))
-            found = self._cores.setdefault(context, (os.getpid(), Core(self._settings)))
+            found = self._cores.setdefault(context, (os.getpid(), self.new_core(self._settings)))
         return found[1]
 
     def close(self) -> None:

@@ -1,28 +1,53 @@
 """The orders service. Each call prefers the node that leads its rows, and any other node can serve it too."""
 
-import uuid
-from collections.abc import Iterable, Mapping
+import contextlib
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from datetime import datetime
-from decimal import Decimal
 from functools import partial
 
-from trivet._core import decode, documents, inputs, methods, slots
+from trivet._core import decode, documents, inputs, methods, order_inputs, slots
 from trivet._core.inputs import OMITTED, Money, Omitted, Seconds
+from trivet._core.order_inputs import Items
 from trivet._core.routing import Place
 from trivet._proto import orders
+from trivet.aio._all_orders import PAGE_MAX, AllOrders
 from trivet.aio._core import LOG, Core
 from trivet.aio._pages import Pages
-from trivet.aio._reading import Reader
 from trivet.errors import Conflict, LowBalance, NotFound, OutOfStock
-from trivet.results import Item, Order, OrderStatus, Product, StepRule, UserStats
+from trivet.results import Order, OrderStatus, Product, StepRule, UserStats
 
-PAGE_MAX = 500
+# The feature level that brought currencies, items without stock, revisions, and the effects of updates and steps.
+LEVEL_OF_MERCHANTS = 5
 
-Items = Mapping[str, int] | Iterable[Item]
 
+class Orders(AllOrders):
+    """Orders, in the tables that `set_up` creates. An amount is a `Decimal`, a text or an integer."""
 
-class Orders(Reader):
-    """Orders, in the tables that `trivet order setup` creates. An amount is a `Decimal`, a text or an integer."""
+    async def set_up(
+        self,
+        *,
+        checkout: bool = False,
+        archived_stats: bool = False,
+        index: bool = False,
+        shards: int | None = None,
+        dry_run: bool = False,
+    ) -> dict[str, str]:
+        """Creates the missing tables and views of orders, as `trivet order setup` does. It may take 30 seconds.
+
+        `checkout` adds the tables of checkouts, and `archived_stats` the view for `stats(with_archived=True)`. `index`
+        adds two views, with which lists and counts of all orders need no scan. Each table starts with `shards` shards.
+        Returns the state of each table and view by name: `created`, `present`, or with `dry_run` `missing`.
+        """
+        request = orders.SetUpRequest(
+            checkout=inputs.flag("checkout", checkout),
+            archived_stats=inputs.flag("archived_stats", archived_stats),
+            index=inputs.flag("index", index),
+            shards=0 if shards is None else inputs.integer("shards", shards, 1, inputs.UINT32_MAX),
+            dry_run=inputs.flag("dry_run", dry_run),
+        )
+        origin = self.within(max(self._origin.timeout, methods.DEFINE_TIMEOUT))._origin
+        answer = await self._cores.current().call(methods.SET_UP_ORDERS, request, origin)
+        return {made.name: made.state for made in answer.objects}
 
     def key_for(self, user: str, key: str) -> str:
         """Derives a business key that is stored beside the user's orders, so that one Raft group creates the order.
@@ -38,6 +63,7 @@ class Orders(Reader):
         key: str,
         user: str,
         amount: Money,
+        currency: str | None = None,
         items: Items = (),
         fields: Mapping[str, object] | None = None,
         created: datetime | None = None,
@@ -46,9 +72,10 @@ class Orders(Reader):
         """Submits an order, once for each business key. A second submission returns that order with `duplicate`.
 
         `items` is a list of `Item`, or maps products to quantities. Raises `AlreadyExists` if the key belongs to an
-        order with other content. `request_id` identifies the request across processes.
+        order with other content. `request_id` identifies the request across processes. `currency` has three capital
+        letters, such as `EUR`, and never changes.
         """
-        request = _submission(key, user, amount, items, fields, created, request_id)
+        request = order_inputs.submission(key, user, amount, currency, items, fields, created, request_id)
         return await self._submit(request)
 
     async def create_credit_note(
@@ -57,13 +84,14 @@ class Orders(Reader):
         key: str,
         user: str,
         amount: Money,
+        currency: str | None = None,
         items: Items = (),
         fields: Mapping[str, object] | None = None,
         created: datetime | None = None,
         request_id: str | None = None,
     ) -> Order:
         """Like `create`, but the shop owes the amount to the user. The order has it as its `credit`."""
-        request = _submission(key, user, amount, items, fields, created, request_id)
+        request = order_inputs.submission(key, user, amount, currency, items, fields, created, request_id)
         request.credit, request.amount = request.amount, ""
         return await self._submit(request)
 
@@ -73,6 +101,7 @@ class Orders(Reader):
         key: str,
         user: str,
         amount: Money,
+        currency: str | None = None,
         items: Items,
         fields: Mapping[str, object] | None = None,
         debit: Money | None = None,
@@ -87,20 +116,18 @@ class Orders(Reader):
         `jobs` maps queues to bodies, and `job_delays` maps some of these queues to delays. The key of each job is the
         order's id. Raises `OutOfStock` or `LowBalance`.
         """
-        bodies, delays = dict(jobs or {}), dict(job_delays or {})
-        if not delays.keys() <= bodies.keys():
-            raise ValueError("job_delays names a queue that is not in jobs")
         request = orders.CheckoutRequest(
-            order=_submission(key, user, amount, items, fields, created, request_id),
+            order=order_inputs.submission(key, user, amount, currency, items, fields, created, request_id),
             debit="" if debit is None else inputs.money("debit", debit),
             pay_within_ms=None if pay_within is None else inputs.millis("pay_within", pay_within, 0.001),
         )
-        for name, body in bodies.items():
-            delay = inputs.millis("the delay of a job", delays.get(name, 0))
-            request.jobs.add(queue=inputs.text("the name of a queue", name), body=inputs.value(body), delay_ms=delay)
+        for job in order_inputs.jobs(jobs, job_delays):
+            request.jobs.add(queue=job.queue, body=job.body, delay_ms=job.delay_ms)
+        await self._check_level_of(request.order)
+
         core = self._cores.current()
         # The stock of the first product coordinates the transaction, unless the node knows a better seller.
-        first = min((item.product_id.encode() for item in request.order.items), default=None)
+        first = min((item.product_id.encode() for item in request.order.items if not item.no_stock), default=None)
         try:
             answer = await core.call(methods.CHECKOUT, request, self._origin, core.map.locate("product_stock", first))
         finally:
@@ -127,23 +154,29 @@ class Orders(Reader):
         who: str,
         note: str = "",
         if_version: int | Omitted = OMITTED,
+        if_revision: int | Omitted = OMITTED,
         request_id: str | None = None,
     ) -> Order:
-        """Changes the status of an order. Raises `Conflict` if its status or version does not allow the step.
+        """Changes the status of an order. Raises `Conflict` if its status, version or revision does not allow it.
 
         A repeat with the same `request_id`, such as the id of a payment, has no second effect. For a named step, use
         `update`.
         """
         request = orders.TransitionRequest(
             order_id=inputs.text("the id of the order", order_id),
-            to=_status(to),
+            to=order_inputs.status(to),
             who=inputs.text("who", who),
             note=inputs.text("note", note, empty=True),
             if_version=None if if_version is OMITTED else inputs.integer("if_version", if_version),
-            request_id=_request_id(request_id),
+            if_revision=order_inputs.revision(if_revision),
+            request_id=order_inputs.request_id(request_id),
         )
+        if request.HasField("if_revision"):
+            await self._require_level("conditions on the revision")
+
         core = self._cores.current()
-        answer = await core.call(methods.TRANSITION, request, self._origin, _place_of_order(core, order_id))
+        with _version_hint():
+            answer = await core.call(methods.TRANSITION, request, self._origin, _place_of_order(core, order_id))
         return decode.order(answer.order, answer.version, repeated=answer.repeated)
 
     async def update(
@@ -154,14 +187,21 @@ class Orders(Reader):
         to: str | None = None,
         refund: Money | None = None,
         fields: Mapping[str, object] | None = None,
+        user: str | None = None,
+        jobs: Mapping[str, object] | None = None,
+        job_delays: Mapping[str, Seconds] | None = None,
         note: str = "",
         if_version: int | Omitted = OMITTED,
+        if_revision: int | Omitted = OMITTED,
         request_id: str | None = None,
     ) -> Order:
-        """Moves an order to a status or named step, refunds a part of it, and sets own fields, together or not at all.
+        """Moves an order to a status, named step or other user, refunds a part of it, sets own fields, and puts jobs.
 
-        A field with the value `None` is removed. A refund needs a `request_id`, and is made once for each. Raises
-        `Conflict` if the order does not allow the step or the refund.
+        All of these take effect together or not at all. A field with the value `None` is removed. A refund needs a
+        `request_id`, and is made once for each. Raises `Conflict` if the order does not allow the step or the refund.
+
+        `jobs` and `job_delays` are as in `checkout`. `"QUEUE/NAME"` in place of a queue gives the job the key
+        `ORDER_ID/NAME`. Raises `Conflict` if a queue still knows the key of its job.
         """
         if refund is not None and request_id is None:
             raise ValueError("a refund needs a request_id, such as the number of the return, so that a repeat is safe")
@@ -171,13 +211,20 @@ class Orders(Reader):
             who=inputs.text("who", who),
             to=None if to is None else inputs.text("to", to),
             refund=None if refund is None else inputs.money("refund", refund),
-            fields=_fields(fields),
+            fields=order_inputs.fields(fields),
+            user_id=None if user is None else inputs.text("the user", user),
+            jobs=[order_inputs.update_job(job) for job in order_inputs.jobs(jobs, job_delays)],
             note=inputs.text("note", note, empty=True),
             if_version=None if if_version is OMITTED else inputs.integer("if_version", if_version),
-            request_id=_request_id(request_id),
+            if_revision=order_inputs.revision(if_revision),
+            request_id=order_inputs.request_id(request_id),
         )
+        if request.HasField("if_revision") or request.user_id or request.jobs:
+            await self._require_level("updates with if_revision, user or jobs")
+
         core = self._cores.current()
-        answer = await core.call(methods.UPDATE_ORDER, request, self._origin, _place_of_order(core, order_id))
+        with _version_hint():
+            answer = await core.call(methods.UPDATE_ORDER, request, self._origin, _place_of_order(core, order_id))
         return decode.order(answer.order, answer.version, archived=answer.archived, repeated=answer.repeated)
 
     async def steps(self) -> dict[str, StepRule]:
@@ -190,29 +237,21 @@ class Orders(Reader):
         if not isinstance(steps, Mapping):
             raise inputs.wrong_type("steps", "a dict", steps)
 
-        request = orders.SetStepsRequest()
-        for name, rule in steps.items():
-            if not isinstance(rule, StepRule):
-                raise inputs.wrong_type("a step", "a trivet.StepRule", rule)
-            request.steps.add(
-                name=inputs.text("the name of a step", name),
-                status=None if rule.status is None else _status(rule.status),
-                after=[inputs.text("a name in after", place) for place in inputs.many("after", rule.after)],
-            )
+        request = orders.SetStepsRequest(steps=[order_inputs.step_rule(name, rule) for name, rule in steps.items()])
+        if any(rule.ends_timeout or rule.returns_stock for rule in request.steps):
+            await self._require_level("steps that end a timeout or return stock")
         await self._cores.current().call(methods.SET_STEPS, request, self._origin)
 
     async def get(self, order_id: str) -> Order | None:
         """Reads an order with its trace, also from the archive. `None` if there is none."""
         build = partial(orders.GetOrderRequest, order_id=inputs.text("the id of the order", order_id))
-        core = self._cores.current()
-        place = _place_of_order(core, order_id)
-        try:
-            answer = await self._read(core, methods.GET_ORDER, build, self._level, place)
-        except NotFound as error:
-            if error.reason != "UNKNOWN_DOCUMENT":
-                raise
-            return None
-        return decode.order(answer.order, answer.version, archived=answer.archived)
+        return await self._find(build, _place_of_order(self._cores.current(), order_id))
+
+    async def get_by_key(self, key: str) -> Order | None:
+        """Like `get`, for the order with this business key."""
+        build = partial(orders.GetOrderRequest, business_key=inputs.text("the business key", key))
+        await self._require_level("reads by business key")
+        return await self._find(build, self._cores.current().map.locate("order_keys", None))
 
     def of_user(
         self,
@@ -224,11 +263,11 @@ class Orders(Reader):
         limit: int | None = None,
         cursor: str | None = None,
     ) -> Pages[Order]:
-        """Lists the orders of a user, newest first and without traces."""
+        """Lists the orders of a user, newest first and without traces. To change one, use `if_revision`."""
         request = partial(
             orders.ListUserOrdersRequest,
             user_id=inputs.text("the user", user),
-            statuses=[_status(status) for status in inputs.many("statuses", statuses)],
+            statuses=[order_inputs.status(status) for status in inputs.many("statuses", statuses)],
             since_ms=None if since is None else inputs.moment("since", since),
             until_ms=None if until is None else inputs.moment("until", until),
         )
@@ -237,7 +276,7 @@ class Orders(Reader):
             build = partial(request, page_token=cursor, page_size=min(limit, PAGE_MAX))
             core = self._cores.current()
             place = core.map.locate_partition("orders_by_user", user)
-            page = await self._read(core, methods.LIST_ORDERS, build, self._level, place)
+            page = await self._read(core, methods.LIST_USER_ORDERS, build, self._level, place)
             return [decode.order(listed.order, listed.version) for listed in page.orders], page.page_token or None
 
         return Pages(fetch, limit, cursor)
@@ -247,11 +286,7 @@ class Orders(Reader):
         build = partial(orders.UserStatsRequest, user_id=inputs.text("the user", user), with_archived=with_archived)
         core = self._cores.current()
         place = core.map.locate_partition("orders_by_user" if with_archived else "user_stats", user)
-        answer = await self._read(core, methods.USER_STATS, build, self._level, place)
-        first = decode.moment(answer.first_ms) if answer.HasField("first_ms") else None
-        last = decode.moment(answer.last_ms) if answer.HasField("last_ms") else None
-        credited, net = decode.amount(answer.credited), decode.amount(answer.net)
-        return UserStats(answer.orders, Decimal(answer.spent or 0), first, last, credited, net)
+        return decode.user_stats(await self._read(core, methods.USER_STATS, build, self._level, place))
 
     async def product(self, product_id: str) -> Product | None:
         """Reads a product from the view `products`. `None` if there is none."""
@@ -267,7 +302,25 @@ class Orders(Reader):
         base, spec, price = (documents.parse(part or "null") for part in (answer.base, answer.spec, answer.price))
         return Product(answer.product_id, base, spec, price, answer.version)
 
+    async def _find(self, build: Callable[..., orders.GetOrderRequest], place: Place) -> Order | None:
+        try:
+            answer = await self._read(self._cores.current(), methods.GET_ORDER, build, self._level, place)
+        except NotFound as error:
+            if error.reason != "UNKNOWN_DOCUMENT":
+                raise
+            return None
+        return decode.order(answer.order, answer.version, archived=answer.archived)
+
+    async def _require_level(self, features: str) -> None:
+        await self._cores.current().require_level(LEVEL_OF_MERCHANTS, features, self._origin)
+
+    async def _check_level_of(self, order: orders.CreateOrderRequest) -> None:
+        if order.currency or any(item.no_stock for item in order.items):
+            await self._require_level("currencies and items without stock")
+
     async def _submit(self, request: orders.CreateOrderRequest) -> Order:
+        await self._check_level_of(request)
+
         core = self._cores.current()
         place = core.map.locate_partition("orders", request.user_id)
         return _placed(request, await core.call(methods.CREATE_ORDER, request, self._origin, place))
@@ -277,20 +330,16 @@ def _place_of_order(core: Core, order_id: str) -> Place:
     return core.map.locate("orders", order_id.encode())
 
 
-def _status(name: str) -> str:
-    if name not in decode.ORDER_STATUSES:
-        raise ValueError(f"unknown status {name!r}: use one of {', '.join(decode.ORDER_STATUSES)}")
-    return f"ORDER_STATUS_{name.upper()}"
-
-
-def _request_id(given: str | None) -> str:
-    return uuid.uuid4().hex if given is None else inputs.text("request_id", given)
-
-
-def _fields(fields: Mapping[str, object] | None) -> str:
-    if fields is not None and not isinstance(fields, Mapping):
-        raise inputs.wrong_type("fields", "a dict", fields)
-    return documents.to_json(fields) if fields else ""
+@contextlib.contextmanager
+def _version_hint() -> Iterator[None]:
+    """Names the remedy for a version from `of_user`, which the node cannot tell from an outdated one."""
+    try:
+        yield
+    except Conflict as conflict:
+        if "if_version" in conflict.message and "if_revision" not in conflict.message:
+            conflict.message += "; for an order from of_user(), pass if_revision=order.revision instead"
+            conflict.args = (conflict.message,)
+        raise
 
 
 def _placed(request: orders.CreateOrderRequest, answer: orders.CreateOrderResponse | orders.CheckoutResponse) -> Order:
@@ -298,34 +347,3 @@ def _placed(request: orders.CreateOrderRequest, answer: orders.CreateOrderRespon
     if any(item.fields for item in request.items) and not any(item.fields for item in order.items):
         LOG.warning("order %s lacks the fields of its items: they need nodes of 0.5 or later", order.id)
     return order
-
-
-def _submission(
-    key: str,
-    user: str,
-    amount: Money,
-    items: Items,
-    fields: Mapping[str, object] | None,
-    created: datetime | None,
-    request_id: str | None,
-) -> orders.CreateOrderRequest:
-    key = inputs.text("the business key", key)
-    request = orders.CreateOrderRequest(
-        request_id=slots.new_request_id(key) if request_id is None else inputs.text("request_id", request_id),
-        business_key=key,
-        user_id=inputs.text("the user", user),
-        amount=inputs.money("amount", amount),
-        fields=_fields(fields),
-        created_ms=None if created is None else inputs.moment("created", created),
-    )
-    listed = [Item(*pair) for pair in items.items()] if isinstance(items, Mapping) else inputs.many("items", items)
-    for item in listed:
-        if not isinstance(item, Item):
-            raise inputs.wrong_type("an item", "a trivet.Item", item)
-        request.items.add(
-            product_id=inputs.text("the product", item.product),
-            quantity=inputs.integer("the quantity", item.quantity, 1, inputs.UINT32_MAX),
-            price="" if item.price is None else inputs.money("the price", item.price),
-            fields=_fields(item.fields),
-        )
-    return request

@@ -347,6 +347,7 @@ class Table(Reader):
         A range table is sorted by key, and a hash table only within a tag.
         `filter` leaves only the documents that pass all its tests, such as `("total", ">", 100)` or
         `("status", "in", ["paid", "shipped"])`. A test that cannot work gives a warning on the logger `trivet`.
+        A `cursor` is a position between two rows, so it also works with the opposite `reverse`.
         """
         request = kv.ScanRequest(table=self.name, reverse=reverse)
         inputs.set_bounds(request, tag, prefix, start, end)
@@ -365,22 +366,35 @@ class Table(Reader):
 
     async def count(
         self,
-        *,
+        *partition: str | Number | date | UUID | Enum,
+        where: Where = (),
         tag: Key | Omitted = OMITTED,
         prefix: Key | Omitted = OMITTED,
         start: Key | None = None,
         end: Key | None = None,
         filter: Where = (),
     ) -> int:
-        """Counts the rows that `scan` would list."""
-        request = kv.ScanRequest(table=self.name, count_only=True)
-        inputs.set_bounds(request, tag, prefix, start, end)
+        """Counts the rows that `scan` would list. With a partition or `where`, it counts those of `lookup`."""
+        scan = kv.ScanRequest(table=self.name, count_only=True)
+        inputs.set_bounds(scan, tag, prefix, start, end)
+        lookup = kv.LookupRequest(
+            table=self.name, partition=_partition(partition), conditions=inputs.field_tests(where), count_only=True
+        )
+        is_lookup = bool(lookup.partition or lookup.conditions)
+        if is_lookup and (tag, prefix, start, end) != (OMITTED, OMITTED, None, None):
+            raise ValueError("give either a partition and where, or the bounds of a scan")
+
         tests = inputs.field_tests(filter, "filter")
-        method = methods.FILTERED_SCAN if tests else methods.SCAN
+        scanning = methods.FILTERED_SCAN if tests else methods.SCAN
+        looking_up = methods.FILTERED_LOOKUP if tests else methods.LOOKUP
         warnings = ScanWarnings(self.name)
 
         async def fetch(cursor: bytes, limit: int) -> tuple[list[int], bytes | None]:
-            page = await self._page(method, request, tests, cursor, limit)
+            page: kv.ScanResponse | kv.LookupResponse
+            if is_lookup:
+                page = await self._page(looking_up, lookup, tests, cursor, limit)
+            else:
+                page = await self._page(scanning, scan, tests, cursor, limit)
             warnings.log(page, limit)
             return [page.count] if page.count else [], page.cursor or None
 
@@ -398,15 +412,10 @@ class Table(Reader):
         """Lists the rows of a view that have these values in the fields of `partition_by`.
 
         `where` tests the fields of `order_by`: `==` for each of the first, then at most two bounds for the next.
-        `filter` tests any fields, as in `scan`. A view with `partition_by = []` takes no values.
+        `filter` and `cursor` work as in `scan`. A view with `partition_by = []` takes no values.
         """
-        parts = list(map(simplified, partition))
-        for part in parts:
-            if not isinstance(part, str | Number):
-                raise inputs.wrong_type("a value of the partition", "a str, number, date or UUID", part)
-        values = [inputs.text("the value", v, empty=True) if isinstance(v, str) else to_json(v) for v in parts]
         request = kv.LookupRequest(
-            table=self.name, partition=values, conditions=inputs.field_tests(where), reverse=reverse
+            table=self.name, partition=_partition(partition), conditions=inputs.field_tests(where), reverse=reverse
         )
         tests = inputs.field_tests(filter, "filter")
         method = methods.FILTERED_LOOKUP if tests else methods.LOOKUP
@@ -486,6 +495,15 @@ class Table(Reader):
 
         core = self._cores.current()
         return await self._read(core, method, build, self._level, core.map.locate(self.name, None))
+
+
+def _partition(given: Iterable[object]) -> list[str]:
+    """The values of a partition, in their form on the wire."""
+    parts = list(map(simplified, given))
+    for part in parts:
+        if not isinstance(part, str | Number):
+            raise inputs.wrong_type("a value of the partition", "a str, number, date or UUID", part)
+    return [inputs.text("the value", part, empty=True) if isinstance(part, str) else to_json(part) for part in parts]
 
 
 def _expiry(operation: kv.Operation, version: int) -> datetime | None:

@@ -1,0 +1,77 @@
+"""Lets the client of a test set up orders when a call first misses their tables.
+
+Tests without orders keep an empty cluster, may use its table names for their own data, and wait for no set-up.
+"""
+
+import re
+import threading
+from functools import partial
+
+from google.protobuf.message import Message
+
+from trivet._core import methods
+from trivet._core.clock import monotonic
+from trivet._core.methods import Method, R
+from trivet._core.options import Origin, Settings
+from trivet._core.routing import Place
+from trivet._sync._client import Client
+from trivet._sync._core import Core
+from trivet.errors import NotFound, Unsupported
+
+# The tables of orders that a shop fills itself, often before its first order.
+_SHOP_TABLE = re.compile(r"table '(product_stock|user_balances|product_base|product_spec|product_price)'")
+
+
+class _SettingUpCore(Core):
+    def __init__(self, db: Client, settings: Settings) -> None:
+        super().__init__(settings)
+        self._db = db
+        self._setting_up = threading.Lock()
+        self._is_set_up = False
+
+    def call(
+        self,
+        method: Method[R],
+        request: Message,
+        origin: Origin,
+        place: Place | None = None,
+        *,
+        deadline: float | None = None,
+        wait: float = 0.0,
+    ) -> R:
+        try:
+            return super().call(method, request, origin, place, deadline=deadline, wait=wait)
+        except NotFound as missing:
+            begun = monotonic()
+            if not _needs_orders(method, missing) or not self._set_up():
+                raise
+
+        later = None if deadline is None else deadline + monotonic() - begun
+        return super().call(method, request, origin, place, deadline=later, wait=wait)
+
+    def _set_up(self) -> bool:
+        """False if the node runs a release without this call. Its error about the table then names the remedy."""
+        with self._setting_up:
+            if not self._is_set_up:
+                try:
+                    self._db.orders.set_up(checkout=True, archived_stats=True, shards=1)
+                except Unsupported:
+                    return False
+                self._is_set_up = True
+        return True
+
+
+def _needs_orders(method: Method[R], missing: NotFound) -> bool:
+    if missing.reason != "UNKNOWN_TABLE" or method is methods.SET_UP_ORDERS:
+        return False
+    if method.path.startswith("/trivet.orders."):
+        return True
+
+    # A test that describes or drops such a table manages it itself.
+    uses_rows = method.path.startswith("/trivet.v1.Kv/") or method is methods.TRANSACT_WITH_JOBS
+    return uses_rows and _SHOP_TABLE.search(missing.message) is not None
+
+
+def set_up_on_demand(db: Client) -> None:
+    """Changes a client that has made no call yet."""
+    db._cores.new_core = partial(_SettingUpCore, db)

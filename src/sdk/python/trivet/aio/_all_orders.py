@@ -1,0 +1,151 @@
+"""The calls that work on many orders: lists, counts, exports and erasures."""
+
+from datetime import datetime
+from functools import partial
+
+from trivet._core import decode, inputs, methods, order_inputs
+from trivet._core.inputs import OMITTED, Omitted
+from trivet._core.order_inputs import Statuses
+from trivet._proto import orders
+from trivet.aio._core import LOG
+from trivet.aio._pages import Pages
+from trivet.aio._reading import Reader
+from trivet.results import Erasure, Order, OrderPage
+
+# Maximum number of orders in a page of a list.
+PAGE_MAX = 500
+
+
+class AllOrders(Reader):
+    """A part of `Orders`. The node itself refuses these calls below feature level 5."""
+
+    async def page(
+        self,
+        *,
+        status: Statuses = (),
+        since: datetime | None = None,
+        until: datetime | None = None,
+        user: str | Omitted = OMITTED,
+        oldest_first: bool = False,
+        limit: int = 50,
+        token: str | None = None,
+    ) -> OrderPage:
+        """Returns a page of at most `limit` live orders, newest first and with their traces. `limit` is at most 500.
+
+        `status` is one status or several. The orders were created at or after `since`, and before `until`. `token` is
+        the `next` or `previous` of a page with the same selection and order. Without `user` and without the index of
+        `set_up`, each page scans the table.
+        """
+        answer = await self._list(
+            order_inputs.selection(status, since, until, user),
+            inputs.flag("oldest_first", oldest_first),
+            b"" if token is None else inputs.cursor_bytes(token, "the token"),
+            inputs.integer("limit", limit, 1, PAGE_MAX),
+        )
+        following = inputs.cursor_text(answer.page_token) or None
+        previous = inputs.cursor_text(answer.previous_token) or None
+        return OrderPage(_orders_of(answer), following, previous, answer.unreadable)
+
+    def all(
+        self,
+        *,
+        status: Statuses = (),
+        since: datetime | None = None,
+        until: datetime | None = None,
+        user: str | Omitted = OMITTED,
+        oldest_first: bool = False,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[Order]:
+        """Lists the orders of `page`, and fetches further pages while you iterate. `limit` bounds the whole list."""
+        selection = order_inputs.selection(status, since, until, user)
+        inputs.flag("oldest_first", oldest_first)
+
+        async def fetch(cursor: bytes, limit: int) -> tuple[list[Order], bytes | None]:
+            answer = await self._list(selection, oldest_first, cursor, min(limit or PAGE_MAX, PAGE_MAX))
+            return _orders_of(answer), answer.page_token or None
+
+        return Pages(fetch, limit, cursor)
+
+    async def count(
+        self,
+        *,
+        status: Statuses = (),
+        since: datetime | None = None,
+        until: datetime | None = None,
+        user: str | Omitted = OMITTED,
+        with_archived: bool = False,
+    ) -> int:
+        """Counts the orders that `export` would list. Each part of a long count has the whole timeout."""
+        request = orders.CountOrdersRequest(selection=order_inputs.selection(status, since, until, user, with_archived))
+        self._check_reads_newest("count")
+
+        while True:
+            answer = await self._cores.current().call(methods.COUNT_ORDERS, request, self._origin)
+            if not answer.page_token:
+                return answer.count
+            request.page_token = answer.page_token
+
+    def export(
+        self,
+        *,
+        status: Statuses = (),
+        since: datetime | None = None,
+        until: datetime | None = None,
+        user: str | Omitted = OMITTED,
+        with_archived: bool = False,
+        cursor: str | None = None,
+    ) -> Pages[Order]:
+        """Lists the selected orders as they were at one moment, unsorted and with their traces.
+
+        The arguments select as in `page`. The export must end within the history window of the tables.
+        """
+        selection = order_inputs.selection(status, since, until, user, with_archived)
+        self._check_reads_newest("export")
+
+        async def fetch(cursor: bytes, _limit: int) -> tuple[list[Order], bytes | None]:
+            request = orders.ExportOrdersRequest(selection=selection, page_token=cursor)
+            answer = await self._cores.current().call(methods.EXPORT_ORDERS, request, self._origin)
+            return _orders_of(answer), answer.page_token or None
+
+        return Pages(fetch, None, cursor)
+
+    async def erase(self, user: str, *, dry_run: bool = False) -> Erasure:
+        """Removes the own fields and notes of a user's orders, and replaces the user's id with a random one.
+
+        Amounts, items and business keys stay. `dry_run` only finds the orders. Each part of a long erasure has the
+        whole timeout. After any error, some orders may be erased: call it again, and the others get another random id.
+        """
+        request = orders.EraseUserRequest(
+            user_id=inputs.text("the user", user), dry_run=inputs.flag("dry_run", dry_run)
+        )
+        method = methods.PLAN_ERASURE if dry_run else methods.ERASE_USER
+
+        order_ids: list[str] = []
+        still_open = 0
+        while True:
+            answer = await self._cores.current().call(method, request, self._origin)
+            order_ids += answer.order_ids
+            still_open += answer.open
+            if not answer.page_token:
+                return Erasure(order_ids, still_open, answer.new_user_id or None)
+            request.page_token = answer.page_token
+
+    async def _list(
+        self, selection: orders.OrderSelection, oldest_first: bool, token: bytes, limit: int
+    ) -> orders.ListOrdersResponse:
+        build = partial(
+            orders.ListOrdersRequest, selection=selection, oldest_first=oldest_first, page_token=token, page_size=limit
+        )
+        return await self._read(self._cores.current(), methods.LIST_ORDERS, build, self._level)
+
+    def _check_reads_newest(self, call: str) -> None:
+        """The requests of counts and exports have no read level. The newest state satisfies all but these two."""
+        if self._level.as_of is not None or self._source_age is not None:
+            raise ValueError(f"{call} reads the newest state: use a handle without as_of and max_source_age")
+
+
+def _orders_of(page: orders.ListOrdersResponse | orders.ExportOrdersResponse) -> list[Order]:
+    if page.unreadable:
+        LOG.warning("a page leaves out %d rows that are not valid orders: repair or delete them", page.unreadable)
+    return [decode.order(stored.order, stored.version, archived=stored.archived) for stored in page.orders]
