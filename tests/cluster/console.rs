@@ -5,6 +5,7 @@ mod browser;
 mod charts;
 mod data;
 mod links;
+mod orders;
 mod other_sites;
 mod roles;
 mod slow;
@@ -24,6 +25,13 @@ async fn open(browser: &Browser, cluster: &Cluster, node: u64) {
     let served = || async { (http(cluster.node(node).http, "/console/").await.0 == 200).then_some(()).ok_or(()) };
     eventually("the console is served", served).await;
     browser.open(&format!("http://127.0.0.1:{}/console", cluster.node(node).http)).await;
+}
+
+async fn log_in(browser: &Browser, user: &str) {
+    browser.fill("user", user).await;
+    browser.fill("password", PASSWORD).await;
+    browser.click("[type=submit]:enabled").await;
+    browser.shows(".session", user).await;
 }
 
 async fn start_all(cluster: &mut Cluster) {

@@ -45,9 +45,10 @@ routes! {
     scripts: "api.js", "chart.js", "dom.js", "format.js", "history.js", "links.js", "login.js", "main.js", "map.js",
         "overview.js", "parts.js", "slow.js", "tables.js",
         "actions/dialog.js", "actions/drain.js", "actions/pause.js", "actions/revive.js", "actions/switch.js",
-        "browse/bytes.js", "browse/definition.js", "browse/find.js", "browse/key.js", "browse/loader.js",
-        "browse/order.js", "browse/queues.js", "browse/rows.js", "browse/rule.js", "browse/rules.js",
-        "browse/values.js";
+        "browse/bytes.js", "browse/columns.js", "browse/definition.js", "browse/find.js", "browse/key.js",
+        "browse/loader.js", "browse/queues.js", "browse/rows.js", "browse/rule.js", "browse/rules.js",
+        "browse/values.js",
+        "orders/count.js", "orders/list.js", "orders/order.js", "orders/parts.js";
     "/console" => || async { Redirect::to("console/") },
     "/console/" => embedded!("index.html", "text/html"),
     "/console/icon.svg" => embedded!("icon.svg", "image/svg+xml"),

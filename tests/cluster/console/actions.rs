@@ -3,8 +3,9 @@
 use serde_json::Value;
 
 use super::browser::{Browser, ENTER, ESCAPE};
+use super::log_in;
 use crate::harness::eventually;
-use crate::security::{PASSWORD, Secured};
+use crate::security::Secured;
 
 const VIEW: &str =
     "name = 'by_user'\nkind = 'rekeyed'\nshards = 1\n[[sources]]\ntable = 'sales'\npartition_by = 'user'";
@@ -20,13 +21,6 @@ const RULES: &str = r#"
 "#;
 const JOB: &str = "<img/src=x>";
 const CONFIRM: &str = "dialog .primary[aria-disabled=false]";
-
-async fn log_in(browser: &Browser, user: &str) {
-    browser.fill("user", user).await;
-    browser.fill("password", PASSWORD).await;
-    browser.click("[type=submit]:enabled").await;
-    browser.shows(".session", user).await;
-}
 
 /// Opens the dialog of an action, and waits for these words in its preview.
 async fn preview(browser: &Browser, action: &str, words: &str) {

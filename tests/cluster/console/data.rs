@@ -46,6 +46,7 @@ async fn the_console_shows_orders_rows_views_and_any_bytes() {
     browser.shows("td a", "carts").await;
     an_order_is_found_with_the_keyboard(&browser, &cluster).await;
     the_pages_of_a_table_have_each_row_once(&browser, &cluster).await;
+    the_fields_of_documents_are_columns(&browser, &cluster).await;
     a_view_is_read_by_value(&browser, &cluster).await;
     groups_are_read_in_their_order(&browser, &cluster).await;
     a_history_has_each_version_once(&browser, &cluster).await;
@@ -68,19 +69,21 @@ async fn an_order_is_found_with_the_keyboard(browser: &Browser, cluster: &Cluste
     browser.shows(".records", "The order with this business key").await;
     browser.tab_to(".records a").await;
     browser.press(ENTER).await;
+    browser.shows(".order", "Paid by till").await;
+    browser.tab_to(".heading a[href^='#find']").await;
+    browser.press(ENTER).await;
     browser.shows("h2", "2 matches").await;
     browser.shows(".records", "in queue.mails").await;
     assert_eq!(browser.value("document.querySelector('input[name=key]').value").await, order);
     browser.check("find").await;
     browser.tab_to(".records a[href^='#key']").await;
     browser.press(ENTER).await;
-    for text in ["Paid by till", MARKUP, "12.50", "cart-23", "p-1"] {
-        browser.shows(".order", text).await;
-    }
     browser.shows(".versions", "status: awaiting_payment → paid").await;
-    browser.check("order").await;
+    browser.check("order-row").await;
+    browser.click(".show-order").await;
+    browser.shows(".order", MARKUP).await;
 
-    browser.click(".order .facts a").await;
+    browser.go("find?key=ana").await;
     browser.shows(".records", "in orders_by_user").await;
     browser.go("find?key=nobody").await;
     browser.shows(".empty", "Nothing has this key").await;
@@ -141,6 +144,41 @@ async fn the_pages_of_a_table_have_each_row_once(browser: &Browser, cluster: &Cl
     browser.shows(".facts", "By range").await;
     browser.shows(".facts", "3 h").await;
     browser.check("settings").await;
+}
+
+async fn the_fields_of_documents_are_columns(browser: &Browser, cluster: &Cluster) {
+    let many: Vec<String> = (0..20).map(|number| format!(r#""f{number}":{number}"#)).collect();
+    for (key, value) in [
+        ("d/1", r#"{"id": 1152921504606846977, "price": 1.50, "7": "a, \"b\"}", "tags": [1.0, {"a": {}}]}"#.to_owned()),
+        ("d/2", format!(r#"{{"id": "12", "price": null, "{MARKUP}": ""}}"#)),
+        ("d/3", "no document".to_owned()),
+        ("e/1", format!(r#"{{{},"last":1}}"#, many.join(","))),
+        ("e/2", r#"{"last":2}"#.to_owned()),
+    ] {
+        write(cluster, "notes", key, value).await;
+    }
+    let cells = async |row: u32| browser.texts(&format!(".records tr:nth-child({row}) td")).await;
+
+    browser.go("rows?table=notes&by=tag&text=d").await;
+    let headings = ["Key", "id", "price", "7", "tags", &format!("{}…", &MARKUP[..32]), "Other content"];
+    assert_eq!(browser.texts(".records th").await[..7], headings);
+    assert_eq!(cells(1).await[1..7], ["1152921504606846977", "1.50", r#"a, "b"}"#, r#"[1.0,{"a":{}}]"#, "", ""]);
+    assert_eq!(cells(2).await[1..7], [r#""12""#, "null", "", "", r#""""#, ""]);
+    assert_eq!(cells(3).await[1..7], ["", "", "", "", "", "no document"]);
+    browser.counts("main img", 0).await;
+    browser.check("columns").await;
+
+    browser.click("input[name=raw]").await;
+    browser.click(".search [type=submit]").await;
+    browser.shows("[data-name=Value]", r#"{"id": 1152921504606846977, "price": 1.50,"#).await;
+
+    // The most frequent field gets one of the twelve columns, although it comes last.
+    browser.go("rows?table=notes&by=tag&text=e").await;
+    assert_eq!(browser.texts(".records th").await[11..14], ["f10", "last", "Other content"]);
+    browser.shows("[data-name='Other content']", "f11: 11, f12: 12").await;
+    browser.check("many-columns").await;
+    browser.click(".records a").await;
+    browser.shows("pre", r#""f19": 19"#).await;
 }
 
 async fn a_view_is_read_by_value(browser: &Browser, cluster: &Cluster) {

@@ -15,6 +15,8 @@ import { chartsRequest, history } from './history.js';
 import { links } from './links.js';
 import { login } from './login.js';
 import { map } from './map.js';
+import { loadOrders, orders } from './orders/list.js';
+import { loadOrder, order } from './orders/order.js';
 import { overview } from './overview.js';
 import { ROLES, banner, consoleLink, identity, loading, sentence, verdict } from './parts.js';
 import { slow, slowRequest } from './slow.js';
@@ -32,6 +34,8 @@ const PAGES = [
   { hash: '#tables', name: 'Tables', draw: tables, needs: 'tables' },
   { hash: '#rows', name: 'Rows', draw: rows, load: loadRows, under: '#tables' },
   { hash: '#definition', name: 'Definition', draw: definition, load: loadDefinition, under: '#tables' },
+  { hash: '#orders', name: 'Orders', draw: orders, load: loadOrders },
+  { hash: '#order', name: 'Order', draw: order, load: loadOrder, under: '#orders' },
   { hash: '#find', name: 'Find', draw: find, load: loadFind },
   { hash: '#key', name: 'Key', draw: key, load: loadKey, under: '#tables' },
   { hash: '#queues', name: 'Queues', draw: queues, load: loadQueues, live: true },

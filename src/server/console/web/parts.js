@@ -65,12 +65,13 @@ export function bar(share) {
 }
 
 // A table whose rows become cards on a narrow screen. A column has a `name` and a function `cell`.
-// It may be `numeric`, hold the button of an `action`, or be `wide` and take the remaining space.
+// It may be `numeric`, hold the button of an `action`, or be `wide` and take the remaining space. An element as its
+// `heading` replaces the name in the first row.
 export function table(columns, rows) {
   const side = (column) => [column.numeric && 'numeric', column.action && 'action', column.wide && 'wide'];
   const cell = (row) => (column) => h('td', { class: side(column), 'data-name': column.name }, column.cell(row));
   return h('table', {},
-    h('thead', {}, h('tr', {}, columns.map((column) => h('th', { class: side(column), scope: 'col' }, column.name)))),
+    h('thead', {}, h('tr', {}, columns.map((column) => h('th', { class: side(column), scope: 'col' }, column.heading ?? column.name)))),
     h('tbody', {}, rows.map((row) => h('tr', {}, columns.map(cell(row))))));
 }
 

@@ -65,6 +65,45 @@ export function parseExactly(text) {
   }
 }
 
+function isJson(text) {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+// The fields of a JSON object in their stored order: a map from each name to the JSON text of its value. Null for any
+// other text.
+export function fieldsOf(text) {
+  if (!/^\s*\{/.test(text) || !isJson(text)) return null;
+
+  const fields = new Map();
+  let [depth, tokens] = [0, []];
+  for (const token of text.match(JSON_TOKEN).slice(1)) {
+    if (depth === 0 && (token === ',' || token === '}')) {
+      fields.set(JSON.parse(tokens[0]), tokens.slice(2).join(''));
+      tokens = [];
+      continue;
+    }
+    if (token === '{' || token === '[') depth += 1;
+    if (token === '}' || token === ']') depth -= 1;
+    tokens.push(token);
+  }
+  return fields;
+}
+
+// The fields of a stored value; see `fieldsOf`.
+export const fieldsOfValue = (base64) => fieldsOf(toText(fromBase64(base64)) ?? '');
+
+// The JSON text of a field for a person. A string keeps its quotes only if it would look like another value, as "12" does.
+export function fieldText(json) {
+  if (!json.startsWith('"')) return json;
+  const text = JSON.parse(json);
+  return text === '' || text !== text.trim() || isJson(text) ? json : text;
+}
+
 // Indents valid JSON, and changes no token.
 export function indent(json) {
   let depth = 0;

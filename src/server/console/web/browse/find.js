@@ -2,8 +2,9 @@
 
 import { h } from '../dom.js';
 import { count } from '../format.js';
+import { orderLink } from '../orders/parts.js';
 import { address, badge, card, empty, queueOf, refusal, sentence, table, title } from '../parts.js';
-import { excerptOf, fromInput, fromText, plainText, toBase64, valueOf } from './bytes.js';
+import { excerptOf, fromInput, plainText, toBase64 } from './bytes.js';
 import { attempt } from './loader.js';
 import { jobBadge } from './queues.js';
 import { checkField, data, excerpt, keyLink, levelFor, outdatedNotice, searchForm, selectField, submit, textField } from './values.js';
@@ -50,17 +51,18 @@ async function lookIn({ name, view, stopped }, key, call) {
   if (queue) return text === null ? null : lookInQueue(queue, text, call);
   if (view) return lookInView(name, stopped ? { any: true } : levelFor(view), key, call);
   // Unlike a read, the history also finds a key that was deleted.
-  const newest = async (wanted) => {
-    const asked = { table: name, key: toBase64(wanted) };
-    return stopped ? (await call('v1.Kv/Get', { ...asked, level: { any: true } })).found : (await call('v1.Kv/History', { ...asked, limit: 1 })).rows[0];
-  };
-  const row = await newest(key);
+  const asked = { table: name, key: toBase64(key) };
+  const row = stopped ? (await call('v1.Kv/Get', { ...asked, level: { any: true } })).found : (await call('v1.Kv/History', { ...asked, limit: 1 })).rows[0];
   if (row) return { link: keyLink(name, key), kind: rowKind(row), value: row.value !== undefined && excerptOf(row.value) };
-  const taken = name === 'order_keys' && text !== null && (await newest(fromText(`key/${text}`)))?.value;
-  const order = taken && valueOf(taken).json?.order_id;
-  if (typeof order !== 'string') return null;
-  // The order may be in `orders` or in the archive, and a search finds both.
-  return { link: h('a', { href: address('#find', { key: order }) }, data(order)), kind: 'The order with this business key', value: excerptOf(taken) };
+  return name === 'order_keys' && text !== null ? lookForOrder(text, stopped ? { any: true } : levelFor(), call) : null;
+}
+
+async function lookForOrder(businessKey, level, call) {
+  const { order, failure } = await attempt(call('orders.v1.Orders/GetOrder', { businessKey, level }));
+  // The user may read `order_keys`, so the missing right is that on another table, whose own search reports it.
+  if (failure?.reason === 'PERMISSION_DENIED') return null;
+  if (failure) throw failure;
+  return { link: orderLink(order.orderId), kind: 'The order with this business key' };
 }
 
 function rowKind({ value, expiresMs }) {

@@ -2,10 +2,10 @@
 
 import { h } from '../dom.js';
 import { bytes, moment } from '../format.js';
+import { orderButton } from '../orders/parts.js';
 import { badge, card, empty, facts, refusal } from '../parts.js';
 import { fromInput, shorten, timeOf, toBase64, valueOf, visible } from './bytes.js';
 import { attempt, reloadButton } from './loader.js';
-import { orderCard } from './order.js';
 import { data, excerpt, heading, keyText, levelFor, outdatedNotice, pager, tableLink, valueBlock, viewOf } from './values.js';
 
 const VERSIONS_PER_PAGE = 20;
@@ -44,11 +44,10 @@ function changes(before, after) {
   }
 }
 
-export function key({ params, table, name, view, header, found, versions, older, failure }) {
+export function key({ params, table, name, view, header, found, versions, older, failure }, { cluster }) {
   return [
-    heading([h('a', { href: '#tables' }, 'Tables'), tableLink(table)], keyText(name), reloadButton()),
+    heading([h('a', { href: '#tables' }, 'Tables'), tableLink(table)], keyText(name), orderButton(cluster, table, found?.value.json), reloadButton()),
     outdatedNotice(view, header.degraded),
-    found && orderCard(table, found.value.json),
     h('div.columns.halves', {},
       card('Value', null, found ? current(found, header) : empty('The key has no value.')),
       card('History', h('span.quiet', {}, 'newest first'),

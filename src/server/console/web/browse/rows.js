@@ -3,7 +3,8 @@
 import { h } from '../dom.js';
 import { bytes, count } from '../format.js';
 import { card, empty, refusal, sentence, table } from '../parts.js';
-import { excerptOf, fromBase64, fromInput, parseExactly, toBase64 } from './bytes.js';
+import { excerptOf, fieldsOfValue, fromBase64, fromInput, parseExactly, toBase64 } from './bytes.js';
+import { valueColumns } from './columns.js';
 import { attempt, reloadButton } from './loader.js';
 import {
   checkField, excerpt, keyAddress, keyLink, levelFor, outdatedNotice, pager, searchForm, selectField, submit, tableHeading, textField, viewOf, written,
@@ -79,6 +80,7 @@ async function readPage(params, definition, level, call) {
         key: fromBase64(row.key),
         version: row.version,
         value: excerptOf(row.value),
+        fields: params.has('raw') ? null : fieldsOfValue(row.value),
         // The row of a group comes from many documents.
         source: definition?.kind === 'rekeyed' && row.sourceKey && { table: definition.sources[row.source].table, key: fromBase64(row.sourceKey) },
         order: row.orderBy && excerptOf(row.orderBy),
@@ -113,6 +115,7 @@ function byKey(params, { name, partitioning, groupDelimiter }) {
     filterField(params),
     checkField(params, 'hex', 'Hex'),
     checkField(params, 'reverse', 'Reverse'),
+    checkField(params, 'raw', 'Raw values'),
     submit('Show'),
     partitioning === 'HASH' && h('small', {}, sentence('the tag of `{42}:cart` is `42`. A hash table sorts only the keys of one tag')));
 }
@@ -124,6 +127,7 @@ function byValue(params, definition) {
     order.length > 0 && textField(params, 'where', 'Conditions', { placeholder: `${order[0]} >= 100` }),
     filterField(params),
     checkField(params, 'reverse', 'Reverse'),
+    checkField(params, 'raw', 'Raw values'),
     submit('Show'),
     order.length > 0 && h('small', {}, `Conditions are separated by commas. They can test the fields that order the view: ${order.join(', ')}.`));
 }
@@ -135,12 +139,14 @@ function list(params, { name }, { rows, cursor }) {
     decoded
       ? { name: 'Source key', cell: (row) => [keyLink(row.source.table, row.source.key), h('small', {}, order(row))] }
       : { name: 'Key', cell: (row) => keyLink(name, row.key) },
-    { name: 'Value', wide: true, cell: (row) => excerpt(row.value) },
+    ...valueColumns(rows),
     { name: 'Size', numeric: true, cell: (row) => bytes(row.value.size) },
     { name: 'Written', cell: (row) => written(row.version) },
   ];
   const none = cursor ? 'No row has matched so far. The next page continues the search.' : 'No rows.';
+  // The keyboard can scroll an element only if it takes the focus. With the key, each page begins at its top.
+  const layout = rows.some((row) => row.fields?.size > 0) ? { class: 'documents', tabindex: 0, key: String(params) } : {};
   return card(count(rows.length, 'row'), h('span.quiet', {}, cursor ? 'more may follow' : params.has('cursor') && 'last page'),
-    rows.length > 0 ? h('div.records', {}, table(columns, rows)) : empty(none),
+    rows.length > 0 ? h('div.records', layout, table(columns, rows)) : empty(none),
     pager('#rows', params, 'cursor', cursor));
 }
