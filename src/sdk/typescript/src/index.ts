@@ -28,6 +28,7 @@ export {
   Undetermined,
 } from "./errors.js";
 export type { CallClass, CallOptions, LevelOptions, ReadOptions } from "./options.js";
+export type { EraseOptions, Erasure } from "./orders/erasure.js";
 export {
   type Item,
   LowBalance,
@@ -42,13 +43,24 @@ export {
 } from "./orders/order.js";
 export {
   type Checkout,
+  type CurrencyTotals,
   type ListOrdersOptions,
   Orders,
   type Product,
   type TransitionOptions,
+  type UpdateJob,
   type UpdateOrderOptions,
   type UserStats,
 } from "./orders/orders.js";
+export type {
+  AllOrdersOptions,
+  CountOrdersOptions,
+  ExportOrdersOptions,
+  OrderPage,
+  OrderPageOptions,
+  OrderSelection,
+} from "./orders/selection.js";
+export type { SetUpOptions, SetUpStates } from "./orders/set-up.js";
 export { type Page, type PageOptions, Pages } from "./pages.js";
 export { Job, type JobOptions, type JobState, type JobToPut, type NewJob, type Receipt } from "./queues/job.js";
 export { Lease, type LeaseInfo, type LeaseOptions, Leases } from "./queues/lease.js";
@@ -56,7 +68,7 @@ export { type JobCounts, Queue, type QueueInfo, type Schedule, type TakeOptions 
 export type { Handler, WorkOptions } from "./queues/worker.js";
 export { Decimal, type DecimalLike } from "./rows/decimal.js";
 export { type Revision, Row, ViewRow } from "./rows/row.js";
-export type { FilterOptions, KeyRange, LookupOptions, Partition, ScanOptions } from "./rows/scan.js";
+export type { CountOptions, FilterOptions, KeyRange, LookupOptions, Partition, ScanOptions } from "./rows/scan.js";
 export {
   type Batch,
   type GetOptions,

@@ -6,7 +6,6 @@ import * as check from "./check.js";
 import { PARTITIONINGS, type TableInfo, tableOf, type ViewInfo, viewOf } from "./descriptions.js";
 import { failure, hasReason } from "./errors.js";
 import {
-  ClusterService,
   type DescribeViewRequestInit,
   type TableInfo as TableMessage,
   TableService,
@@ -18,7 +17,7 @@ import { toJson } from "./rows/json.js";
 import type { Key } from "./rows/values.js";
 import { now, sleep } from "./time.js";
 import type { Store } from "./rows/store.js";
-import type { Core } from "./transport/core.js";
+import { type Core, deadlineOf } from "./transport/core.js";
 import type { Method } from "./wire/codec.js";
 
 /** The default timeout. A new table needs elections. */
@@ -263,11 +262,7 @@ export abstract class Schema {
   /** @internal */
   private async checkLocalityLevel(scope: Scope, { beside, owner }: TableSettings): Promise<void> {
     // A node of an older release would ignore these fields and report success.
-    if (!beside && !owner) return;
-    const { level } = await this.core.unary(scope, ClusterService.Topology, {}, { effect: "read" });
-    if (level >= LOCALITY_LEVEL) return;
-    const text = `families and owners need feature level ${LOCALITY_LEVEL}: run \`trivet cluster upgrade\` first`;
-    throw failure("INVALID_REQUEST", text);
+    if (beside || owner) await this.core.level.require(LOCALITY_LEVEL, "families and owners", scope, deadlineOf(scope));
   }
 
   /** @internal */

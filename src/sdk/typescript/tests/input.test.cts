@@ -121,6 +121,9 @@ test("wrong arguments are refused without a connection", async (t) => {
       { limit: 1.5 },
       { cursor: "not a cursor" },
     ].map((options) => () => table.scan(bad(options))),
+    ...[{ partition: undefined }, { partition: "a", tag: "a" }, { where: [] }].map(
+      (options) => () => table.count(bad(options)),
+    ),
     ...[undefined, {}, { ttlMs: 0 }, { ttlMs: 1, spread: 2 }, { ttlMs: 1, loadTimeoutMs: 0 }].map(
       (options) => () => table.getOrLoad("k", () => 1, bad(options)),
     ),
@@ -133,8 +136,18 @@ test("wrong arguments are refused without a connection", async (t) => {
       { user: 42 },
       { items: [{ product: "p", quantity: 0 }] },
       { fields: [] },
-      { currency: "EUR" },
+      { currency: "" },
+      { items: [{ product: "p", quantity: 1, noStock: "yes" }] },
+      { address: "Elm 1" },
     ].map((fields) => () => db.orders.create(bad({ ...order, ...fields }))),
+    ...[{ ifRevision: undefined }, { ifRevision: 1n }, { toUser: "" }, { jobs: [{ queue: "q", key: "k" }] }].map(
+      (options) => () => db.orders.update("id", bad({ who: "desk", ...options })),
+    ),
+    ...[{ user: undefined }, { status: "lost" }, { limit: 501 }, { token: "?" }, { withArchived: true }].map(
+      (options) => () => db.orders.page(bad(options)),
+    ),
+    () => db.orders.export(bad({ limit: 1 })),
+    () => db.orders.erase("ana", bad({ dryRun: undefined })),
     ...[
       { key: "a" },
       { key: "k".repeat(513) },

@@ -1,11 +1,13 @@
-// Named steps, partial refunds, later fields and credit notes of orders.
+// Named steps, partial refunds, later fields and credit notes of orders, and the calls that a mock answers.
 
-import { deepEqual, equal, rejects } from "node:assert/strict";
+import { deepEqual, equal, match, rejects } from "node:assert/strict";
 import { test } from "node:test";
 
+import type { sendUnaryData } from "@grpc/grpc-js";
 import { Conflict, Decimal } from "trivet";
 
-import { db, trivet, unique } from "./support.mjs";
+import { Mock } from "./mock.mjs";
+import { client, db, range, trivet, unique, warnedClient } from "./support.mjs";
 
 test("an order is packed, refunded in part and credited, and JSON.stringify takes it", async () => {
   await trivet(["order", "setup"]);
@@ -32,4 +34,68 @@ test("an order is packed, refunded in part and credited, and JSON.stringify take
 
   for (const each of [created, order, ...(await db.orders.ofUser(user).toArray())])
     equal((JSON.parse(JSON.stringify(each)) as { version: string }).version, String(each.version));
+});
+
+test("features of level 5 are not sent to a lower level, and work after the upgrade", async (t) => {
+  const mock = await Mock.start(t, () => ({}));
+  let [level, levelRequests, created] = [4, 0, 0];
+  mock.serve("trivet.v1.Cluster", "Topology", (_: unknown, send: sendUnaryData<object>) => {
+    levelRequests++;
+    send(null, { level });
+  });
+  mock.serve("trivet.orders.v1.Orders", "CreateOrder", (_: unknown, send: sendUnaryData<object>) => {
+    created++;
+    send(null, { order: { orderId: "id" } });
+  });
+
+  const { orders } = client(t, mock.address);
+  const order = { key: "k", user: "ana", amount: "1.00" };
+  const items = [{ product: "shipping", quantity: 1, noStock: true }];
+  for (const call of [
+    () => orders.create({ ...order, currency: "EUR" }),
+    () => orders.createCreditNote({ ...order, items }),
+    () => orders.checkout({ ...order, items }),
+    () => orders.transition("id", "paid", { who: "desk", ifRevision: 0 }),
+    () => orders.update("id", { who: "desk", to: "paid", ifRevision: 1 }),
+    () => orders.update("id", { who: "desk", toUser: "ben" }),
+    () => orders.update("id", { who: "desk", jobs: [{ queue: "q", body: "" }] }),
+    () => orders.setSteps({ cod: { after: ["paid"], endsTimeout: true } }),
+    () => orders.setSteps({ back: { after: ["paid"], returnsStock: true } }),
+    () => orders.setUp({ index: true }),
+    () => orders.getByKey("k"),
+    () => orders.page(),
+    () => orders.all().toArray(),
+    () => orders.count(),
+    () => orders.export().toArray(),
+    () => orders.erase("ana"),
+  ])
+    await rejects(call(), { name: "Invalid", message: /need feature level 5: run `trivet cluster upgrade`/ });
+
+  levelRequests = 0;
+  await orders.create({ ...order, items: [{ product: "tea", quantity: 1, noStock: false }] });
+  deepEqual([levelRequests, created], [0, 1]);
+
+  level = 5;
+  await Promise.all(range(20).map(() => orders.create({ ...order, currency: "EUR" })));
+  await orders.create({ ...order, items });
+  deepEqual([levelRequests, created], [1, 22]);
+});
+
+test("a count and an export follow their tokens through empty parts", async (t) => {
+  const mock = await Mock.start(t, () => ({}));
+  const serve = (method: string, last: object): void => {
+    const answer = ({ request }: { request: { pageToken?: Buffer } }, send: sendUnaryData<object>): void => {
+      const part = request.pageToken?.[0] ?? 0;
+      send(null, part < 2 ? { pageToken: Buffer.of(part + 1) } : last);
+    };
+    mock.serve("trivet.orders.v1.Orders", method, answer);
+  };
+  serve("CountOrders", { count: 300_000 });
+  serve("ExportOrders", { orders: [{ order: { orderId: "id" } }], unreadable: 2 });
+  mock.serve("trivet.v1.Cluster", "Topology", (_: unknown, send: sendUnaryData<object>) => send(null, { level: 5 }));
+
+  const { remote, warnings } = warnedClient(t, mock.address);
+  equal(await remote.orders.count(), 300_000);
+  equal((await remote.orders.export().toArray())[0]?.id, "id");
+  match(warnings.join(), /^2 rows were skipped/);
 });

@@ -223,6 +223,7 @@ test("scans cross shards and continue at their cursor", async () => {
   const seen = items.map((row) => row.text);
   for await (const row of sorted.scan({ cursor })) seen.push(row.text);
   deepEqual(seen, keys);
+  deepEqual(await keysOf(sorted.scan({ cursor, reverse: true })), keys.slice(0, 130).reverse());
   await rejects(sorted.scan({ cursor: "abcd" }).toArray(), { reason: "INVALID_CURSOR" });
 
   const asked = [...keys].reverse().flatMap((key) => [key, `${key}-missing`, key]);
@@ -246,6 +247,13 @@ test("a view is defined, read by value and replaced", async () => {
   const view = db.table(definition.name);
   const first = await view.lookup("Jörg M", { where: [["amount", ">=", 20]], limit: 1 }).page();
   const rest = await view.lookup(["Jörg M"], { where: [["amount", ">=", 20]], cursor: first.cursor }).toArray();
+  const counted = { partition: "Jörg M", where: [["amount", ">=", 20]] } as const;
+  deepEqual([await view.count(counted), await view.count({ ...counted, filter: [["amount", "<", 30]] })], [2, 1]);
+  const back = view.lookup("Jörg M", { where: [["amount", ">=", 20]], cursor: first.cursor, reverse: true });
+  deepEqual(
+    (await back.toArray()).map((row) => row.sourceKey),
+    ["s-30"],
+  );
   deepEqual(
     [...first.items, ...rest].map((row) => [row.sourceKey, row.orderBy]),
     [

@@ -313,9 +313,8 @@ test("the examples of the manual print what it says", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "trivet-manual-"));
   t.after(() => rmSync(folder, { recursive: true }));
   await trivet(["cert", "ca", "--out", join(folder, "ca")]);
-  const script = '"$0" order setup --checkout --deadline 60s >/dev/null && "$1" "$2"';
   const binary = process.env.TRIVET_BINARY ?? "trivet";
-  const args = ["dev", "--", "sh", "-c", script, binary, process.execPath, join(process.cwd(), "tests/examples.mjs")];
+  const args = ["dev", "--", process.execPath, join(process.cwd(), "tests/examples.mjs")];
   const env = { ...process.env, TRIVET_ROW_JSON: "" };
   const { stdout, stderr } = await run(binary, args, { cwd: join(folder, "ca"), env });
   match(stdout, /ran [1-9]\d* examples/);

@@ -18,7 +18,8 @@ const METHODS = {
   "trivet.v1.Cluster": "Topology",
   "trivet.v1.Rule": "List Check",
   "trivet.orders.v1.Orders":
-    "CreateOrder Checkout Transition UpdateOrder GetSteps SetSteps GetOrder ListUserOrders UserStats GetProduct",
+    "SetUp CreateOrder Checkout Transition UpdateOrder GetSteps SetSteps GetOrder ListUserOrders ListOrders " +
+    "CountOrders ExportOrders EraseUser UserStats GetProduct",
   "trivet.queue.v1.Queue":
     "Put Replace PutInTransaction Take Receive Ack Fail Renew Get Cancel Revive Reschedule Count ListDead List",
   "trivet.queue.v1.Leases": "Acquire Renew Release",

@@ -2,15 +2,29 @@
 
 import * as check from "../check.js";
 import { Conflict } from "../errors.js";
-import type { CreateOrderRequestInit, Order as OrderMessage } from "../generated/messages.js";
+import type {
+  CreateOrderRequestInit,
+  Item as ItemMessage,
+  OrderChange as ChangeMessage,
+  Order as OrderMessage,
+  StepRule as StepRuleMessage,
+} from "../generated/messages.js";
 import { Decimal } from "../rows/decimal.js";
 import { parseJson, serializable, toJson } from "../rows/json.js";
 import { newRequestId } from "./keys.js";
 
 const STATUSES = ["awaiting_payment", "paid", "shipped", "completed", "cancelled", "refunding", "refunded"] as const;
 
-/** Nodes list these among the own fields of an order, for older libraries. */
-const SERVICE_FIELDS = ["trivet_credit", "trivet_refunded", "trivet_steps"];
+/** Nodes list these among the own fields of an order or item, for older libraries. */
+const SERVICE_FIELDS = [
+  "trivet_credit",
+  "trivet_refunded",
+  "trivet_steps",
+  "trivet_currency",
+  "trivet_stock",
+  "trivet_erased",
+  "trivet_no_stock",
+];
 
 /** The status of an order. */
 export type OrderStatus = (typeof STATUSES)[number];
@@ -23,6 +37,8 @@ export interface Item<Money = string> {
   price?: Money | undefined;
   /** Fields of your own, such as a merchant. */
   fields?: Record<string, unknown> | undefined;
+  /** The item has no stock, such as shipping or a download, so a checkout takes none. Needs feature level 5. */
+  noStock?: boolean | undefined;
 }
 
 /** An order to create. */
@@ -32,6 +48,8 @@ export interface NewOrder<Money = string> {
   user: string;
   /** A decimal number with at most two places, such as `"12.50"`. */
   amount: Money;
+  /** The currency of all amounts: three capital letters, such as `"EUR"`. It never changes. Needs feature level 5. */
+  currency?: string | undefined;
   items?: readonly Item<Money>[] | undefined;
   /** Fields of your own, such as an address. */
   fields?: object | undefined;
@@ -57,9 +75,13 @@ export interface StepRule {
   status?: OrderStatus | undefined;
   /** The steps and statuses that it can follow. A status stands for its orders without a named step. */
   after: readonly string[];
+  /** For a step within `awaiting_payment`: the order no longer expires, and keeps its stock. Needs feature level 5. */
+  endsTimeout?: boolean | undefined;
+  /** The order returns the pieces that its checkout has taken, unless it has done so. Needs feature level 5. */
+  returnsStock?: boolean | undefined;
 }
 
-/** A named step, a partial refund or a change of own fields, as the order records it. */
+/** An update, as the order records it. */
 export interface OrderChange {
   readonly atMs: number;
   readonly who: string;
@@ -69,6 +91,12 @@ export interface OrderChange {
   readonly refund: string | undefined;
   /** The own fields that were set. */
   readonly fields: Record<string, unknown>;
+  /** The user that the order moved to. Missing if it kept its user. */
+  readonly user?: string | undefined;
+  /** The user that the order had before that move. */
+  readonly formerUser?: string | undefined;
+  /** The jobs that were put, each as its queue, or as `QUEUE/NAME`. */
+  readonly jobs?: string[];
 }
 
 /** An order. Times are in milliseconds since 1970. */
@@ -83,6 +111,8 @@ export interface Order {
   readonly step?: string | undefined;
   /** Partial refunds lower it. It is `"0.00"` for a credit note. */
   readonly amount: string;
+  /** The currency of all its amounts. Missing if the order names none. */
+  readonly currency?: string | undefined;
   /** The sum of the partial refunds. */
   readonly refunded?: string;
   /** The amount of a credit note. Missing in any other order. */
@@ -91,15 +121,19 @@ export interface Order {
   readonly fields: Record<string, unknown>;
   readonly createdMs: number;
   readonly updatedMs: number;
-  /** All steps, oldest first. Empty in lists. */
+  /** All steps, oldest first. Empty in `ofUser`. */
   readonly trace: Step[];
-  /** Named steps, partial refunds and changes of own fields, oldest first. Empty in lists. */
+  /** The updates, oldest first. Empty in `ofUser`. */
   readonly changes?: OrderChange[];
   /** From `transition` and `update`: an earlier attempt with this request id had already made the change. */
   readonly repeated?: boolean;
-  /** The version of the order's row. In a list, it is that of the row in the view. */
+  /** The version of the order's row. In `ofUser`, it is that of the row in the view. */
   readonly version: bigint;
+  /** Grows with each change, and is the same in all lists. Pass it as `ifRevision`. A node of 0.5 or older gives 0. */
+  readonly revision?: number;
   readonly archived: boolean;
+  /** Whether `Orders.erase` has erased the order's user. */
+  readonly erased?: boolean;
 }
 
 /** The result of `create` and `checkout`. */
@@ -164,8 +198,13 @@ export function fieldsJson(fields: object | undefined): string | undefined {
 }
 
 /** @internal */
-export function stepRuleOf({ status, after }: { status: number; after: string[] }): StepRule {
-  return status === 0 ? { after } : { status: STATUSES[status - 1], after };
+export function stepRuleOf({ status, after, endsTimeout, returnsStock }: StepRuleMessage): StepRule {
+  return {
+    ...(status !== 0 && { status: STATUSES[status - 1] }),
+    after,
+    ...(endsTimeout && { endsTimeout }),
+    ...(returnsStock && { returnsStock }),
+  };
 }
 
 function fieldsOf(json: string): Record<string, unknown> {
@@ -181,6 +220,7 @@ export function orderMessage(order: NewOrder<string | Decimal>, further: readonl
     "key",
     "user",
     "amount",
+    "currency",
     "items",
     "fields",
     "createdMs",
@@ -193,13 +233,15 @@ export function orderMessage(order: NewOrder<string | Decimal>, further: readonl
     businessKey,
     userId: check.name("user", order.user),
     amount: money("amount", order.amount),
+    currency: check.optional(check.name, "currency", order.currency),
     items: check.list("items", order.items ?? []).map((item) => {
-      check.properties("an item", item, ["product", "quantity", "price", "fields"]);
+      check.properties("an item", item, ["product", "quantity", "price", "fields", "noStock"]);
       return {
         productId: check.name("product", item.product),
         quantity: check.count("quantity", item.quantity),
         price: check.optional(money, "price", item.price),
         fields: fieldsJson(item.fields),
+        noStock: check.optional(check.flag, "noStock", item.noStock),
       };
     }),
     fields: fieldsJson(order.fields),
@@ -218,12 +260,7 @@ export function orderOf(order: OrderMessage, version: bigint, archived: boolean,
     createdMs: order.createdMs,
     updatedMs: order.updatedMs,
     status: statusOf(order.status),
-    items: order.items.map(({ productId, quantity, price, fields }) => ({
-      product: productId,
-      quantity,
-      price: price === "" ? undefined : price,
-      ...(fields !== "" && { fields: fieldsOf(fields) }),
-    })),
+    items: order.items.map(itemOf),
     fields: fieldsOf(order.fields),
     trace: order.trace.map(({ from, to, atMs, who, note }) => ({
       from: from === 0 ? undefined : statusOf(from),
@@ -238,13 +275,34 @@ export function orderOf(order: OrderMessage, version: bigint, archived: boolean,
     step: order.step || undefined,
     refunded: order.refunded || "0.00",
     credit: order.credit || undefined,
-    changes: order.changes.map(({ atMs, who, note, to, refund, fields }) => ({
-      atMs,
-      who,
-      note,
-      to: to || undefined,
-      refund: refund || undefined,
-      fields: fieldsOf(fields),
-    })),
+    changes: order.changes.map(changeOf),
+    revision: order.revision,
+    currency: order.currency || undefined,
+    erased: order.erased,
   });
+}
+
+function itemOf({ productId, quantity, price, fields: json, noStock }: ItemMessage): Item {
+  const fields = fieldsOf(json);
+  return {
+    product: productId,
+    quantity,
+    price: price || undefined,
+    ...(Object.keys(fields).length > 0 && { fields }),
+    ...(noStock && { noStock }),
+  };
+}
+
+function changeOf({ atMs, who, note, to, refund, fields, userId, formerUserId, jobs }: ChangeMessage): OrderChange {
+  return {
+    atMs,
+    who,
+    note,
+    to: to || undefined,
+    refund: refund || undefined,
+    fields: fieldsOf(fields),
+    user: userId || undefined,
+    formerUser: formerUserId || undefined,
+    jobs,
+  };
 }

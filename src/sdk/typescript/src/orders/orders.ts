@@ -1,4 +1,4 @@
-// The calls of the orders service. `trivet order setup` creates its tables.
+// The calls of the orders service. `setUp` creates its tables.
 
 import { randomUUID } from "node:crypto";
 
@@ -7,22 +7,26 @@ import { required } from "../errors.js";
 import {
   type CreateOrderRequestInit,
   type CreateOrderResponse,
+  type GetOrderRequestInit,
   type Header,
   OrdersService,
   type TransitionRequestInit,
+  type UpdateJobInit,
+  type UpdateOrderRequestInit,
 } from "../generated/messages.js";
 import { CALL, type CallOptions, LEVEL, type LevelOptions, narrow, type Scope } from "../options.js";
 import { PAGE, type PageOptions, Pages, pageSize } from "../pages.js";
 import { nullIfUnknown } from "../queues/queue.js";
 import type { Decimal } from "../rows/decimal.js";
 import { parseJson, serializable } from "../rows/json.js";
-import { bounded, checkBound } from "../rows/source-age.js";
+import { bounded } from "../rows/source-age.js";
 import type { Store } from "../rows/store.js";
 import { encodeValue } from "../rows/values.js";
 import { slotOf, slotOfPartition } from "../slots.js";
-import type { Effect } from "../transport/retry.js";
 import type { Place } from "../transport/slot-map.js";
 import type { Method } from "../wire/codec.js";
+import { call, type OrderPlan } from "./calls.js";
+import { erase, type EraseOptions, type Erasure } from "./erasure.js";
 import { businessKey } from "./keys.js";
 import {
   fieldsJson,
@@ -39,11 +43,23 @@ import {
   type StepRule,
   stepRuleOf,
 } from "./order.js";
+import {
+  all,
+  type AllOrdersOptions,
+  count,
+  type CountOrdersOptions,
+  exported,
+  type ExportOrdersOptions,
+  type OrderPage,
+  type OrderPageOptions,
+  page,
+} from "./selection.js";
+import { setUp, type SetUpOptions, type SetUpStates } from "./set-up.js";
 
 /** Number of orders in a page. */
 const PAGE_MAX = 100;
 /** The options of each change of an order. */
-const CHANGE = [...CALL, "who", "note", "ifVersion", "requestId"];
+const CHANGE = [...CALL, "who", "note", "ifVersion", "ifRevision", "requestId"];
 
 /** An order whose stock, payment and jobs take effect together with it. */
 export interface Checkout<Money = string> extends NewOrder<Money> {
@@ -64,8 +80,21 @@ export interface TransitionOptions extends CallOptions {
   note?: string | undefined;
   /** Makes the change only if the order has this version. */
   ifVersion?: bigint;
+  /** Makes the change only if the order has this revision, which all lists have too. Needs feature level 5. */
+  ifRevision?: number;
   /** Identifies the request across processes. The default is random. */
   requestId?: string | undefined;
+}
+
+/** A job that an update puts. If its queue still knows its key, the update throws `Conflict`. */
+export interface UpdateJob {
+  /** A missing queue is created. */
+  queue: string;
+  body: unknown;
+  /** The job is due after this time. */
+  delayMs?: number | undefined;
+  /** Tells apart the jobs of one order in one queue. The job's key is `ORDER_ID/NAME`, or without a name the id. */
+  name?: string | undefined;
 }
 
 /** Options of `Orders.update`. */
@@ -76,6 +105,10 @@ export interface UpdateOrderOptions extends TransitionOptions {
   refund?: string | Decimal | undefined;
   /** The own fields to set. A `null` removes its field. */
   fields?: object | undefined;
+  /** The user to move the order to, such as the account that a guest has opened. Needs feature level 5. */
+  toUser?: string | undefined;
+  /** At most 8 jobs to put. Needs feature level 5. */
+  jobs?: readonly UpdateJob[] | undefined;
 }
 
 /** Options of `Orders.ofUser`. */
@@ -91,7 +124,7 @@ export interface ListOrdersOptions extends LevelOptions, PageOptions {
 /** The orders of a user that are neither cancelled nor refunded. */
 export interface UserStats {
   readonly orders: number;
-  /** The exact sum of their amounts. */
+  /** The exact sum of their amounts. Like `credited` and `net`, it covers only the orders in `currency`. */
   readonly spent: string;
   /** The sum of the credit notes. Missing if 0.4 or an older release has created the view `user_stats`. */
   readonly credited?: string | undefined;
@@ -100,6 +133,24 @@ export interface UserStats {
   /** When the first and the last of them were created, in milliseconds since 1970. */
   readonly firstMs: number | undefined;
   readonly lastMs: number | undefined;
+  /** The currency of the newest of them. Missing if that names none. */
+  readonly currency?: string | undefined;
+  /** The totals in each currency, sorted by it. Empty if no order names a currency. */
+  readonly currencies?: CurrencyTotals[];
+}
+
+/** The totals of a user's orders in one currency. */
+export interface CurrencyTotals {
+  /** Missing for the orders that name none. */
+  readonly currency: string | undefined;
+  /** The number of orders that are neither cancelled nor refunded. */
+  readonly orders: number;
+  /** The exact sum of their amounts. */
+  readonly spent: string;
+  /** The sum of the credit notes. */
+  readonly credited: string;
+  /** `spent` minus `credited`. */
+  readonly net: string;
 }
 
 /** The documents of a product. Each is `undefined` if the product has none. */
@@ -121,6 +172,11 @@ export class Orders {
     /** @internal */
     private readonly scope: Scope,
   ) {}
+
+  /** Creates the tables and views of orders, and leaves existing ones unchanged. The default timeout is 30 seconds. */
+  async setUp(options?: SetUpOptions): Promise<SetUpStates> {
+    return setUp(this.store.core, this.scope, options);
+  }
 
   /**
    * Derives a business key that is stored beside the user's orders, so that one Raft group creates the order. The same
@@ -148,14 +204,7 @@ export class Orders {
       order: orderMessage(checkout, ["debit", "payWithinMs", "jobs"]),
       debit: check.optional(money, "debit", checkout.debit),
       payWithinMs: check.optional(check.ms, "payWithinMs", checkout.payWithinMs),
-      jobs: check.list("jobs", checkout.jobs ?? []).map((job) => {
-        check.properties("a job", job, ["queue", "body", "delayMs"]);
-        return {
-          queue: check.name("the name of a queue", job.queue),
-          body: encodeValue("the body", job.body),
-          delayMs: check.optional(check.ms, "delayMs", job.delayMs, 0),
-        };
-      }),
+      jobs: check.list("jobs", checkout.jobs ?? []).map((job) => jobMessage(job, [])),
     };
     const written = [
       ["user_balances", checkout.user] as const,
@@ -166,9 +215,10 @@ export class Orders {
     };
     const scope = narrow(this.scope, options, CALL);
     // The stock of the first product coordinates the transaction, unless the node knows a better seller.
-    const [first = ""] = (request.order.items ?? []).map(({ productId }) => productId).sort();
+    const stocked = (request.order.items ?? []).filter(({ noStock }) => !noStock);
+    const [first = ""] = stocked.map(({ productId }) => productId).sort();
     const stock = { table: "product_stock", slot: slotOf(first) };
-    const answer = this.call(scope, OrdersService.Checkout, request, "idempotent", stock);
+    const answer = this.call(scope, OrdersService.Checkout, request, planOfOrder(request.order, stock));
     const response = await answer.catch((error: unknown) => {
       forget();
       throw error;
@@ -186,17 +236,17 @@ export class Orders {
     check.entries("the options with who", options);
     const scope = narrow(this.scope, options, CHANGE);
     const request = { ...changeMessage(orderId, options), to: statusNumber(to) };
-    const response = await this.call(scope, OrdersService.Transition, request, "idempotent", placeOfOrder(orderId));
+    const response = await this.call(scope, OrdersService.Transition, request, planOfChange(orderId, request));
     return orderOf(required(response.order, "order"), response.version, false, response.repeated);
   }
 
   /**
-   * Moves an order to a status or named step, refunds a part of it, and sets own fields, together or not at all.
-   * Throws `Conflict` if the order does not allow the step or the refund.
+   * Moves an order to a status, a named step or another user, refunds a part of it, sets own fields, and puts jobs,
+   * together or not at all. Throws `Conflict` if the order does not allow the step or the refund.
    */
   async update(orderId: string, options: UpdateOrderOptions): Promise<Order> {
     check.entries("the options with who", options);
-    const scope = narrow(this.scope, options, [...CHANGE, "to", "refund", "fields"]);
+    const scope = narrow(this.scope, options, [...CHANGE, "to", "refund", "fields", "toUser", "jobs"]);
     if (options.refund !== undefined && typeof options.requestId !== "string")
       throw new TypeError("a refund needs a requestId, such as the number of the return, so that a repeat is safe");
 
@@ -205,8 +255,10 @@ export class Orders {
       to: check.optional(check.name, "to", options.to),
       refund: check.optional(money, "refund", options.refund),
       fields: fieldsJson(options.fields),
+      userId: check.optional(check.name, "toUser", options.toUser),
+      jobs: check.list("jobs", options.jobs ?? []).map((job) => jobMessage(job, ["name"])),
     };
-    const response = await this.call(scope, OrdersService.UpdateOrder, request, "idempotent", placeOfOrder(orderId));
+    const response = await this.call(scope, OrdersService.UpdateOrder, request, planOfChange(orderId, request));
     return orderOf(required(response.order, "order"), response.version, response.archived, response.repeated);
   }
 
@@ -221,23 +273,68 @@ export class Orders {
   async setSteps(steps: Readonly<Record<string, StepRule>>, options?: CallOptions): Promise<void> {
     check.entries("steps", steps);
     const rules = Object.entries(steps).map(([name, rule]) => {
-      check.properties("a step", rule, ["status", "after"]);
+      check.properties("a step", rule, ["status", "after", "endsTimeout", "returnsStock"]);
       return {
         name,
         status: rule.status === undefined ? undefined : statusNumber(rule.status),
         after: check.list("after", rule.after).map((place) => check.name("a name in after", place)),
+        endsTimeout: check.optional(check.flag, "endsTimeout", rule.endsTimeout),
+        returnsStock: check.optional(check.flag, "returnsStock", rule.returnsStock),
       };
     });
-    await this.call(narrow(this.scope, options, CALL), OrdersService.SetSteps, { steps: rules }, "idempotent");
+
+    const scope = narrow(this.scope, options, CALL);
+    const hasEffects = rules.some(({ endsTimeout, returnsStock }) => endsTimeout === true || returnsStock === true);
+    const newFeatures = hasEffects ? "steps that end a timeout or return stock" : undefined;
+    await this.call(scope, OrdersService.SetSteps, { steps: rules }, { effect: "idempotent", newFeatures });
   }
 
   /** Reads an order with its trace, live or archived. Returns `null` if there is none. */
   async get(orderId: string, options?: LevelOptions): Promise<Order | null> {
-    const scope = narrow(this.scope, options, LEVEL);
-    const request = { orderId: check.name("the id of an order", orderId), level: bounded(scope, scope.level) };
-    const place = placeOfOrder(orderId);
-    const response = await this.call(scope, OrdersService.GetOrder, request, "read", place).catch(nullIfUnknown);
-    return response && orderOf(required(response.order, "order"), response.version, response.archived);
+    return this.read({ orderId: check.name("the id of an order", orderId) }, options, { place: placeOfOrder(orderId) });
+  }
+
+  /** Like `get`, but finds the order by its business key. Needs feature level 5. */
+  async getByKey(key: string, options?: LevelOptions): Promise<Order | null> {
+    return this.read({ businessKey: check.name("key", key) }, options, { newFeatures: "reads by business key" });
+  }
+
+  /**
+   * Returns a page of the selected live orders, newest first, with tokens for both directions. Without the index of
+   * `setUp`, each page of the orders of all users scans the table. Needs feature level 5.
+   */
+  async page(options?: OrderPageOptions): Promise<OrderPage> {
+    return page(this.store.core, this.scope, options);
+  }
+
+  /** Lists the orders of all pages of `page`. To read many orders without the index, use `export`. */
+  all(options?: AllOrdersOptions): Pages<Order> {
+    return all(this.store.core, this.scope, options);
+  }
+
+  /**
+   * Counts the selected orders. A long count takes several calls, each with a default timeout of 30 seconds. Needs
+   * feature level 5.
+   */
+  async count(options?: CountOrdersOptions): Promise<number> {
+    return count(this.store.core, this.scope, options);
+  }
+
+  /**
+   * Lists the selected orders as they were at one moment, unsorted. The iteration must end while the tables keep the
+   * history of that moment. Each page has a default timeout of 30 seconds. Needs feature level 5.
+   */
+  export(options?: ExportOrdersOptions): Pages<Order> {
+    return exported(this.store.core, this.scope, options);
+  }
+
+  /**
+   * Removes the own fields and notes of a user's orders, and replaces the user's id with a random one. Amounts, items
+   * and business keys stay. It takes several calls, each with a default timeout of 30 seconds. After an error, call it
+   * again: the remaining orders then get another random id. Needs feature level 5.
+   */
+  async erase(userId: string, options?: EraseOptions): Promise<Erasure> {
+    return erase(this.store.core, this.scope, userId, options);
   }
 
   /** Lists the orders of a user, newest first. */
@@ -251,20 +348,19 @@ export class Orders {
       level: bounded(scope, scope.level),
     };
     return new Pages(options, async (pageToken, left) => {
-      const page = await this.call(
+      const listed = await this.call(
         scope,
         OrdersService.ListUserOrders,
         { ...request, pageToken, pageSize: pageSize(left, PAGE_MAX) },
-        "read",
-        { table: "orders_by_user", slot: slotOfPartition(userId) },
+        { effect: "read", place: { table: "orders_by_user", slot: slotOfPartition(userId) } },
       );
-      if (page.unreadable > 0)
+      if (listed.unreadable > 0)
         this.store.core.warn(
-          new Error(`${page.unreadable} rows of orders_by_user are not valid orders: verify the view`),
+          new Error(`${listed.unreadable} rows of orders_by_user are not valid orders: verify the view`),
         );
       return {
-        items: page.orders.map(({ order, version }) => orderOf(required(order, "order"), version, false)),
-        cursor: page.pageToken,
+        items: listed.orders.map(({ order, version }) => orderOf(required(order, "order"), version, false)),
+        cursor: listed.pageToken,
       };
     });
   }
@@ -278,14 +374,12 @@ export class Orders {
       level: bounded(scope, scope.level),
       withArchived,
     };
-    const { orders, spent, credited, net, firstMs, lastMs } = await this.call(
-      scope,
-      OrdersService.UserStats,
-      request,
-      "read",
-      { table: withArchived ? "orders_by_user" : "user_stats", slot: slotOfPartition(userId) },
-    );
-    return { orders, spent, credited, net, firstMs, lastMs };
+    const place = { table: withArchived ? "orders_by_user" : "user_stats", slot: slotOfPartition(userId) };
+    const stats = await this.call(scope, OrdersService.UserStats, request, { effect: "read", place });
+
+    const { orders, spent, credited, net, firstMs, lastMs } = stats;
+    const currencies = stats.currencies.map((totals) => ({ ...totals, currency: totals.currency || undefined }));
+    return { orders, spent, credited, net, firstMs, lastMs, currency: stats.currency || undefined, currencies };
   }
 
   /** Reads a product from the view `products`. Returns `null` if there is none. */
@@ -293,7 +387,8 @@ export class Orders {
     const scope = narrow(this.scope, options, LEVEL);
     const request = { productId: check.name("the id of a product", productId), level: bounded(scope, scope.level) };
     const place = { table: "products", slot: slotOfPartition(productId) };
-    const found = await this.call(scope, OrdersService.GetProduct, request, "read", place).catch(nullIfUnknown);
+    const answer = this.call(scope, OrdersService.GetProduct, request, { effect: "read", place });
+    const found = await answer.catch(nullIfUnknown);
     const parse = (json: string | undefined): unknown => (json === undefined ? undefined : parseJson(json));
     return (
       found &&
@@ -311,7 +406,8 @@ export class Orders {
   private async submit(request: CreateOrderRequestInit, options: CallOptions | undefined): Promise<PlacedOrder> {
     const scope = narrow(this.scope, options, CALL);
     const place = { table: "orders", slot: slotOfPartition(request.userId ?? "") };
-    return this.placed(request, await this.call(scope, OrdersService.CreateOrder, request, "idempotent", place));
+    const response = await this.call(scope, OrdersService.CreateOrder, request, planOfOrder(request, place));
+    return this.placed(request, response);
   }
 
   /** @internal */
@@ -326,21 +422,26 @@ export class Orders {
   }
 
   /** @internal */
-  private async call<Request, Response extends { header: Header | undefined }>(
+  private async read(
+    request: GetOrderRequestInit,
+    options: LevelOptions | undefined,
+    plan: Omit<OrderPlan, "effect">,
+  ): Promise<Order | null> {
+    const scope = narrow(this.scope, options, LEVEL);
+    const asked = { ...request, level: bounded(scope, scope.level) };
+    const answer = this.call(scope, OrdersService.GetOrder, asked, { ...plan, effect: "read" });
+    const response = await answer.catch(nullIfUnknown);
+    return response && orderOf(required(response.order, "order"), response.version, response.archived);
+  }
+
+  /** @internal */
+  private call<Request, Response extends { header: Header | undefined }>(
     scope: Scope,
     method: Method<Request, Response>,
     request: NoInfer<Request>,
-    effect: Effect,
-    place?: Place,
+    plan: OrderPlan,
   ): Promise<Response> {
-    const classed: Scope = effect === "read" ? scope : { ...scope, class: scope.class ?? "critical" };
-    const spread = effect === "read" && (scope.level?.maxAgeMs ?? scope.level?.any) !== undefined;
-    const response = await this.store.core.unary(classed, method, request, { effect, place, spread });
-
-    if (place && response.header) this.store.core.nodes.learnPlace(place, response.header);
-    this.store.core.observe(response.header);
-    if (effect === "read") checkBound(scope, response.header);
-    return response;
+    return call(this.store.core, scope, method, request, plan);
   }
 }
 
@@ -354,6 +455,30 @@ function changeMessage(orderId: string, options: TransitionOptions): Omit<Transi
     who: check.name("who", options.who),
     note: check.optional(check.text, "note", options.note),
     ifVersion: "ifVersion" in options ? check.version("ifVersion", options.ifVersion) : undefined,
+    ifRevision: "ifRevision" in options ? check.count("ifRevision", options.ifRevision, 0) : undefined,
     requestId: check.name("requestId", options.requestId ?? randomUUID()),
   };
+}
+
+function jobMessage(job: UpdateJob, known: readonly string[]): UpdateJobInit {
+  check.properties("a job", job, ["queue", "body", "delayMs", ...known]);
+  return {
+    queue: check.name("the name of a queue", job.queue),
+    body: encodeValue("the body", job.body),
+    delayMs: check.optional(check.ms, "delayMs", job.delayMs, 0),
+    name: check.optional(check.name, "the name of a job", job.name),
+  };
+}
+
+function planOfOrder({ currency, items }: CreateOrderRequestInit, place: Place): OrderPlan {
+  const plan = { effect: "idempotent", place } as const;
+  if (currency !== undefined) return { ...plan, newFeatures: "currencies" };
+  return items?.some(({ noStock }) => noStock) ? { ...plan, newFeatures: "items without stock" } : plan;
+}
+
+function planOfChange(orderId: string, request: Omit<UpdateOrderRequestInit, "to">): OrderPlan {
+  const plan = { effect: "idempotent", place: placeOfOrder(orderId) } as const;
+  if (request.ifRevision !== undefined) return { ...plan, newFeatures: "revisions of orders" };
+  if (request.userId !== undefined) return { ...plan, newFeatures: "moves to another user" };
+  return request.jobs?.length ? { ...plan, newFeatures: "jobs in updates" } : plan;
 }

@@ -2,7 +2,13 @@
 
 import * as check from "../check.js";
 import { failure, required } from "../errors.js";
-import type { FieldTestInit, LookupResponse, ScanRequestInit, ScanResponse } from "../generated/messages.js";
+import type {
+  FieldTestInit,
+  LookupRequestInit,
+  LookupResponse,
+  ScanRequestInit,
+  ScanResponse,
+} from "../generated/messages.js";
 import type { ReadOptions, Scope } from "../options.js";
 import { type PageOptions, Pages, pageSize } from "../pages.js";
 import { mapInParallel } from "../parallel.js";
@@ -43,6 +49,7 @@ export interface FilterOptions {
 
 /** Options of `Table.scan`. */
 export interface ScanOptions extends KeyRange, FilterOptions, PageOptions, ReadOptions {
+  /** Reads in the opposite order. A cursor lies between two rows, and works in both directions. */
   reverse?: boolean | undefined;
 }
 
@@ -53,7 +60,16 @@ export type Partition = string | number | bigint | Decimal;
 export interface LookupOptions extends FilterOptions, PageOptions, ReadOptions {
   /** `=` for each of the first `order_by` fields, then at most a lower and an upper bound for the next one. */
   where?: readonly FieldTest[] | undefined;
+  /** Reads in the opposite order. A cursor lies between two rows, and works in both directions. */
   reverse?: boolean | undefined;
+}
+
+/** Options of `Table.count`. */
+export interface CountOptions extends KeyRange, FilterOptions, ReadOptions {
+  /** In place of a range of keys: counts the rows that `lookup` lists for this value of a view's `partition_by`. */
+  partition?: Partition | readonly Partition[];
+  /** As in `lookup`. It needs `partition`. */
+  where?: readonly FieldTest[] | undefined;
 }
 
 /** @internal */
@@ -113,6 +129,39 @@ async function scanPage(
   return page;
 }
 
+/** The rows of a view that a lookup selects. */
+function selectionOf(
+  parts: readonly unknown[],
+  options: Pick<LookupOptions, "where"> | undefined,
+): Pick<LookupRequestInit, "partition" | "conditions"> {
+  return {
+    partition: parts.map((part) =>
+      typeof part === "number" || typeof part === "bigint" || isDecimal(part)
+        ? toJson("a partition", part)
+        : check.text("a partition", part),
+    ),
+    conditions: check.list("where", options?.where ?? []).map(fieldTest),
+  };
+}
+
+async function lookupPage(
+  store: Store,
+  scope: Scope,
+  table: string,
+  { filter, ...request }: LookupRequestInit & { filter: FieldTestInit[] },
+): Promise<LookupResponse> {
+  const answer = await store.ladder.read(scope, table, {
+    call: (level) => {
+      const asked = { ...request, table, level };
+      return filter.length > 0 ? { filteredLookup: { lookup: asked, filter } } : { lookup: asked };
+    },
+    headers: (got) => [got.lookup?.header],
+  });
+  const page = required(answer.lookup, "page");
+  store.noteView(table);
+  return page;
+}
+
 /** @internal */
 export function scan<T>(store: Store, outer: Scope, table: string, options: ScanOptions | undefined): Pages<Row<T>> {
   const reverse = check.optional(check.flag, "reverse", options?.reverse);
@@ -134,13 +183,19 @@ export async function count(
   store: Store,
   scope: Scope,
   table: string,
-  options: (KeyRange & FilterOptions) | undefined,
+  options: CountOptions = {},
 ): Promise<number> {
-  const request = { ...boundsOf(options), filter: filterOf(options), countOnly: true };
+  for (const bound of ["tag", "prefix", "from", "to"] as const) check.exclusive(options, ["partition", bound]);
+  const isLookup = "partition" in options;
+  if (options.where !== undefined && !isLookup) throw new TypeError("where needs a partition: add one, or use filter");
+
+  const selection = isLookup ? selectionOf([options.partition].flat(), options) : boundsOf(options);
+  const request = { ...selection, filter: filterOf(options), countOnly: true };
+  const readPage = isLookup ? lookupPage : scanPage;
   const report = warningsOf(store, table);
   let [sum, cursor] = [0, undefined as Buffer | undefined];
   do {
-    const page = await scanPage(store, classed(scope, Infinity), table, { ...request, cursor });
+    const page = await readPage(store, classed(scope, Infinity), table, { ...request, cursor });
     report(page, Infinity);
     [sum, cursor] = [sum + page.count, page.cursor];
   } while (cursor);
@@ -155,29 +210,12 @@ export function lookup<T>(
   parts: readonly Partition[],
   options: LookupOptions | undefined,
 ): Pages<ViewRow<T>> {
-  const request = {
-    table,
-    partition: parts.map((part) =>
-      typeof part === "number" || typeof part === "bigint" || isDecimal(part)
-        ? toJson("a partition", part)
-        : check.text("a partition", part),
-    ),
-    conditions: check.list("where", options?.where ?? []).map(fieldTest),
-    reverse: check.optional(check.flag, "reverse", options?.reverse),
-  };
-  const filter = filterOf(options);
+  const reverse = check.optional(check.flag, "reverse", options?.reverse);
+  const request = { ...selectionOf(parts, options), filter: filterOf(options), reverse };
   const scope = classed(outer, options?.limit ?? Infinity);
   const report = warningsOf(store, table);
   return new Pages(options, async (cursor, left) => {
-    const answer = await store.ladder.read(scope, table, {
-      call: (level) => {
-        const asked = { ...request, cursor, level, limit: pageSize(left) };
-        return filter.length > 0 ? { filteredLookup: { lookup: asked, filter } } : { lookup: asked };
-      },
-      headers: (got) => [got.lookup?.header],
-    });
-    const page = required(answer.lookup, "page");
-    store.noteView(table);
+    const page = await lookupPage(store, scope, table, { ...request, cursor, limit: pageSize(left) });
     report(page, left);
     const items = page.rows.map((row) => store.core.rowJson.apply(new ViewRow<T>(row, page.header)));
     return { items, cursor: page.cursor };

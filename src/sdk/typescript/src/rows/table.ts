@@ -21,10 +21,9 @@ import { parseExactJson, parseJson, refuseRounding, toJson } from "./json.js";
 import { type Revision, Row, type ViewRow } from "./row.js";
 import {
   count,
-  type FilterOptions,
+  type CountOptions,
   getMany,
   history,
-  type KeyRange,
   lookup,
   type LookupOptions,
   type Partition,
@@ -262,9 +261,10 @@ export class Table<T = unknown> {
     return scan(this.store, scope, this.name, options);
   }
 
-  /** Counts rows. */
-  async count(options?: KeyRange & FilterOptions & ReadOptions): Promise<number> {
-    return count(this.store, this.readScope(options, [...READ, ...RANGE, "filter"]), this.name, options);
+  /** Counts the rows that `scan` lists, or with `partition` those that `lookup` lists. */
+  async count(options?: CountOptions): Promise<number> {
+    const scope = this.readScope(options, [...READ, ...RANGE, "filter", "partition", "where"]);
+    return count(this.store, scope, this.name, options);
   }
 
   /** Lists the rows of a view that have a value in `partition_by`. Pass an array if that has several parts, or none. */

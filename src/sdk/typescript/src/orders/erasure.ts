@@ -1,0 +1,44 @@
+// Erases a user from the orders. Each call does a limited part of the work.
+
+import * as check from "../check.js";
+import { OrdersService } from "../generated/messages.js";
+import { CALL, type CallOptions, narrow, type Scope } from "../options.js";
+import type { Core } from "../transport/core.js";
+import { call, type OrderPlan, withLongTimeout } from "./calls.js";
+
+/** Options of `Orders.erase`. */
+export interface EraseOptions extends CallOptions {
+  /** Returns the orders that would be erased, and changes nothing. `undefined` is refused, because it would erase. */
+  dryRun?: boolean;
+}
+
+/** What an erasure has done, or would do. */
+export interface Erasure {
+  /** The user's orders, live or archived. It lacks those that a failed attempt has erased. */
+  readonly orderIds: string[];
+  /** How many of them are not completed, cancelled or refunded. */
+  readonly open: number;
+  /** The random id that these orders have in place of the user's. Missing in a dry run. */
+  readonly newUser: string | undefined;
+}
+
+/** @internal */
+export async function erase(core: Core, outer: Scope, userId: string, options: EraseOptions = {}): Promise<Erasure> {
+  const narrowed = narrow(withLongTimeout(outer), options, [...CALL, "dryRun"]);
+  const scope: Scope = { ...narrowed, class: narrowed.class ?? "bulk" };
+  const dryRun = "dryRun" in options && check.flag("dryRun", options.dryRun);
+  const request = { userId: check.name("the id of a user", userId), dryRun };
+
+  // An attempt gets the whole timeout, because a second one would not report the orders of the first.
+  const plan: OrderPlan = { effect: dryRun ? "read" : "idempotent", attemptMs: Infinity, newFeatures: "erasures" };
+  const orderIds: string[] = [];
+  let open = 0;
+  for (let pageToken: Buffer | undefined; ;) {
+    const part = await call(core, scope, OrdersService.EraseUser, { ...request, pageToken }, plan);
+    orderIds.push(...part.orderIds);
+    open += part.open;
+
+    if (part.pageToken === undefined) return { orderIds, open, newUser: part.newUserId || undefined };
+    pageToken = part.pageToken;
+  }
+}

@@ -1,0 +1,165 @@
+// Lists, counts and exports of the orders that a selection names. docs/build/all-orders.md describes them.
+
+import * as check from "../check.js";
+import { required } from "../errors.js";
+import {
+  type ListOrdersResponse,
+  type OrderSelectionInit,
+  OrdersService,
+  type StoredOrder,
+} from "../generated/messages.js";
+import { CALL, type CallOptions, LEVEL, type LevelOptions, narrow, type Scope, TIMEOUT_MS } from "../options.js";
+import { cursorBytes, PAGE, type PageOptions, Pages, pageSize } from "../pages.js";
+import { bounded } from "../rows/source-age.js";
+import type { Core } from "../transport/core.js";
+import { call, type OrderPlan, withLongTimeout } from "./calls.js";
+import { type Order, orderOf, type OrderStatus, statusNumber } from "./order.js";
+
+/** Maximum number of orders that a node returns in one page. */
+const PAGE_MAX = 500;
+const SELECTION = ["status", "sinceMs", "untilMs"];
+
+/** Selects orders. Without any of these options, it selects all live orders. */
+export interface OrderSelection {
+  /** Only orders in this status, or in one of these. */
+  status?: OrderStatus | readonly OrderStatus[] | undefined;
+  /** Only orders that were created at or after this time, in milliseconds since 1970. */
+  sinceMs?: number | undefined;
+  /** Only orders that were created before this time. */
+  untilMs?: number | undefined;
+  /** Only the orders of this user. `undefined` is refused. To name the end user of the call, use `Client.with`. */
+  user?: string;
+}
+
+/** Options of `Orders.page`. */
+export interface OrderPageOptions extends OrderSelection, Omit<LevelOptions, "user"> {
+  /** Begins with the oldest order instead of the newest. */
+  oldestFirst?: boolean | undefined;
+  /** The maximum number of orders, up to 500. The default is 50. */
+  limit?: number | undefined;
+  /** The `next` or `previous` of a page with the same selection and the same `oldestFirst`. */
+  token?: string | undefined;
+}
+
+/** Options of `Orders.all`. */
+export interface AllOrdersOptions extends OrderSelection, PageOptions, Omit<LevelOptions, "user"> {
+  /** Begins with the oldest order instead of the newest. */
+  oldestFirst?: boolean | undefined;
+}
+
+/** Options of `Orders.count`. */
+export interface CountOrdersOptions extends OrderSelection, Omit<CallOptions, "user"> {
+  /** Also selects archived orders. */
+  withArchived?: boolean | undefined;
+}
+
+/** Options of `Orders.export`. */
+export interface ExportOrdersOptions extends CountOrdersOptions {
+  /** Continues after the page that had this cursor. The selection must be the same as for that page. */
+  cursor?: string | undefined;
+}
+
+/** A page of whole orders. It can be short or even empty without being the last one. */
+export interface OrderPage {
+  readonly orders: Order[];
+  /** The token of the next page. Missing at the end. */
+  readonly next: string | undefined;
+  /** The token of the previous page. Missing at the start. */
+  readonly previous: string | undefined;
+}
+
+/** @internal */
+export async function page(core: Core, outer: Scope, options: OrderPageOptions = {}): Promise<OrderPage> {
+  const list = listOf(core, outer, options, ["limit", "token"]);
+  const token = check.optional(cursorBytes, "token", options.token);
+  const response = await list(token, check.optional(check.count, "limit", options.limit, 1, PAGE_MAX));
+  return {
+    orders: ordersOf(core, response),
+    next: response.pageToken?.toString("base64url"),
+    previous: response.previousToken?.toString("base64url"),
+  };
+}
+
+/** @internal */
+export function all(core: Core, outer: Scope, options: AllOrdersOptions = {}): Pages<Order> {
+  const list = listOf(core, outer, options, PAGE);
+  return new Pages(options, async (token, left) => {
+    const response = await list(token, pageSize(left, PAGE_MAX));
+    return { items: ordersOf(core, response), cursor: response.pageToken };
+  });
+}
+
+/** @internal */
+export async function count(core: Core, outer: Scope, options: CountOrdersOptions = {}): Promise<number> {
+  const scope = bulkScope(outer, options, []);
+  const selection = selectionOf(options);
+  const plan = readPlan(scope, "counts of orders");
+
+  for (let pageToken: Buffer | undefined; ;) {
+    const part = await call(core, scope, OrdersService.CountOrders, { selection, pageToken }, plan);
+    if (part.pageToken === undefined) return required(part.count, "count");
+    pageToken = part.pageToken;
+  }
+}
+
+/** @internal */
+export function exported(core: Core, outer: Scope, options: ExportOrdersOptions = {}): Pages<Order> {
+  const scope = bulkScope(outer, options, ["cursor"]);
+  const selection = selectionOf(options);
+  const plan = readPlan(scope, "exports of orders");
+
+  return new Pages(options, async (pageToken) => {
+    const response = await call(core, scope, OrdersService.ExportOrders, { selection, pageToken }, plan);
+    return { items: ordersOf(core, response), cursor: response.pageToken };
+  });
+}
+
+/** Checks the options of a list, and returns a function that requests one of its pages. */
+function listOf(
+  core: Core,
+  outer: Scope,
+  options: AllOrdersOptions,
+  known: readonly string[],
+): (token: Buffer | undefined, size: number | undefined) => Promise<ListOrdersResponse> {
+  const scope = scopeOf(outer, options, [...LEVEL, "oldestFirst", ...known]);
+  const request = {
+    selection: selectionOf(options),
+    oldestFirst: check.optional(check.flag, "oldestFirst", options.oldestFirst),
+    level: bounded(scope, scope.level),
+  };
+  const plan = readPlan(scope, "lists of all orders");
+  return (pageToken, pageSize) =>
+    call(core, scope, OrdersService.ListOrders, { ...request, pageToken, pageSize }, plan);
+}
+
+/** The option `user` selects orders here, so it must not replace the end user of the call. */
+function scopeOf(outer: Scope, options: LevelOptions, known: readonly string[]): Scope {
+  return { ...narrow(outer, options, [...known, ...SELECTION]), user: outer.user };
+}
+
+function bulkScope(outer: Scope, options: CountOrdersOptions, known: readonly string[]): Scope {
+  const scope = scopeOf(withLongTimeout(outer), options, [...CALL, "withArchived", ...known]);
+  return { ...scope, class: scope.class ?? "bulk" };
+}
+
+/** A node may scan for long. Half of the time remains for another node. */
+function readPlan(scope: Scope, newFeatures: string): OrderPlan {
+  return { effect: "read", attemptMs: (scope.timeoutMs ?? TIMEOUT_MS) / 2, newFeatures };
+}
+
+/** A user that is `undefined` is refused, because it would select the orders of all users. */
+function selectionOf(options: CountOrdersOptions): OrderSelectionInit {
+  return {
+    statuses: [options.status === undefined ? [] : options.status].flat().map(statusNumber),
+    sinceMs: check.optional(check.ms, "sinceMs", options.sinceMs, 0),
+    untilMs: check.optional(check.ms, "untilMs", options.untilMs, 0),
+    userId: "user" in options ? check.name("user", options.user) : undefined,
+    withArchived: check.optional(check.flag, "withArchived", options.withArchived),
+  };
+}
+
+function ordersOf(core: Core, { orders, unreadable }: { orders: StoredOrder[]; unreadable: number }): Order[] {
+  if (unreadable > 0)
+    core.warn(new Error(`${unreadable} rows were skipped because they are not valid orders: check the table orders`));
+  return orders.map(({ order, version, archived }) => orderOf(required(order, "order"), version, archived));
+}
