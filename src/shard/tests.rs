@@ -133,11 +133,11 @@ fn a_pending_checksum_delays_the_trimming_of_history() {
         let spans = replica.engine.horizons().effective();
         spans.find(&encoded("k"), &mut 0).map(|span| span.horizon.history)
     };
-    replica.apply(&[mark, trim.clone()]);
+    replica.apply(&[mark, trim]);
     assert_eq!(published(&replica), Some(Timestamp::ZERO));
     replica.machine.shared().marks.lock().clear();
-    replica.apply(&[trim]);
-    assert_eq!(published(&replica), Some(horizon));
+    replica.apply(&[Proposal { checksum: Some(2), ..Proposal::default() }]);
+    assert_eq!(published(&replica), Some(horizon), "the next entry ends the delay, even if it is a mark");
 }
 
 #[test]

@@ -243,6 +243,13 @@ pub trait Engine: Reader {
         Ok(true)
     }
 
+    /// Removes purged entries from the files of family `Log`, and everything written so far from the files of the
+    /// write-ahead log. Returns false if the disk has too little free space for that. Entries that an open snapshot
+    /// sees stay. This may take long. The default implementation suits an engine that keeps no deleted data.
+    fn rewrite_logs(&self) -> Result<bool> {
+        Ok(true)
+    }
+
     /// Reads the newest version of each encoded key at or before its timestamp, and caches the rows. Passes the results
     /// to `each` in order, until it breaks. Reads the disk.
     fn newest_versions(

@@ -12,6 +12,8 @@ pub const LEADERS: &str = "trivet_node_leaders";
 pub const GUESTS: &str = "trivet_node_guests";
 /// Shards compacted because much of them was garbage.
 pub const SHARDS_COMPACTED: &str = "trivet_node_shards_compacted_total";
+/// The start of the last complete rewrite of the store.
+pub(crate) const STORE_REWRITTEN: &str = "trivet_node_store_rewritten_timestamp_seconds";
 /// Level of free disk space, as the number of a [`FreeSpace`].
 pub const DISK_ROOM: &str = "trivet_node_disk_room";
 /// Whether the disk is stalled.
@@ -32,6 +34,10 @@ pub fn describe() {
     metrics::describe_gauge!(GUESTS, "Replicas of this node that share the log of a carrier");
     metrics::describe_counter!(SHARDS_COMPACTED, "Shards compacted because much of them was garbage");
     metrics::describe_gauge!(
+        STORE_REWRITTEN,
+        "When the last complete daily rewrite of the store began, in seconds since 1970; 0 before the first one"
+    );
+    metrics::describe_gauge!(
         DISK_ROOM,
         "Free disk space: 2 enough, 1 little (this node leads no writes), 0 none (it accepts no log entries)"
     );
@@ -41,5 +47,6 @@ pub fn describe() {
         "Whether this node leaves the leaderships to others (1), because of a slow disk or a broken link"
     );
     metrics::describe_counter!(WRITES_REFUSED_FULL, "Writes refused because disks are nearly full");
+    metrics::gauge!(STORE_REWRITTEN).set(0.0);
     metrics::gauge!(DISK_ROOM).set(f64::from(FreeSpace::Enough as u8));
 }

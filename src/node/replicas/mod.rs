@@ -16,6 +16,7 @@
 //! - `history`: how much history a shard keeps for backups, links and a mirror.
 //! - `sweeper`: removes deleted rows from the disk; `reclaim`: frees the disk space of dropped tables and of replicas
 //!   that have moved away.
+//! - `old_entries`, `rewrite`: limit how long logs and files keep replaced and deleted values.
 //!
 //! Invariants: the id of a replica that was destroyed here is never used again. The catalog only says which ranges the
 //! shards should have; a range changes when the log of its shard says so. Every step is safe to repeat, so the node
@@ -36,10 +37,12 @@ mod hosting;
 mod members;
 mod merges;
 pub mod metrics;
+mod old_entries;
 mod reclaim;
 mod reconcile;
 mod removal;
 mod retiring;
+mod rewrite;
 mod splits;
 mod sweeper;
 mod takeover;
@@ -85,6 +88,8 @@ pub fn start(
     spawn(reclaim::run(host.clone()));
     spawn(disk_space::run(host.fitness.space().clone()));
     spawn(sweeper::run(host.clone()));
+    spawn(old_entries::run(host.clone()));
+    spawn(rewrite::run(host.clone()));
     spawn(splits::handle_replica_events(host.clone(), events));
     spawn(takeover::run(takeover.clone(), signs));
 }

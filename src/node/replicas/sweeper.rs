@@ -1,11 +1,11 @@
 //! Removes deleted data from the disk.
 //!
 //! Deleted and replaced versions stay on disk until storage compacts their files, which it does only where much is
-//! *written*. A table that was emptied and then left idle would keep its deletions, and the data that they hide,
-//! forever. So this task scans the shards of the node slowly, one after the other, and compacts those that contain a
-//! large share of garbage. Garbage is what a compaction may drop: versions that were replaced or deleted before the
-//! shard's horizon. A shard is scanned again only when its horizon has moved. After a compaction the task pauses for a
-//! multiple of the time that the compaction took.
+//! *written*. A table that was emptied and then left idle would keep its deletions, and the data that they hide, until
+//! the daily `rewrite`. So this task scans the shards of the node slowly, one after the other, and compacts those that
+//! contain a large share of garbage. Garbage is what a compaction may drop: versions that were replaced or deleted
+//! before the shard's horizon. A shard is scanned again only when its horizon has moved. After a compaction the task
+//! pauses for a multiple of the time that the compaction took.
 //!
 //! The horizon of an idle shard stops at its last write, so values that expire later would never become garbage. A scan
 //! therefore notes when enough of them will have expired for a compaction. Only then does the leader move the horizon.
@@ -38,7 +38,7 @@ const GARBAGE_PART: u64 = 4;
 /// A shard is compacted only if it contains at least this much garbage, in bytes.
 const GARBAGE_BYTES_MIN: u64 = 1 << 20;
 /// Pause after a compaction, as a multiple of the time it took.
-const PAUSE_FACTOR: u32 = 9;
+pub(super) const PAUSE_FACTOR: u32 = 9;
 /// Time limit for the two log entries that move the horizon of an idle shard.
 const TRIM_TIMEOUT: Duration = Duration::from_secs(4);
 

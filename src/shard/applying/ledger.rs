@@ -137,6 +137,11 @@ impl Ledger {
         drop(tail);
         self.shared.applied.send_replace(self.state.last_timestamp);
 
+        // An earlier mark may have delayed the horizon, and an idle shard gets no other entries than marks.
+        if self.marks.first().is_some_and(|(_, _, state)| state.trimmable() == self.state.trimmable()) {
+            self.publish_horizon(engine);
+        }
+
         for (name, index, state) in self.marks.drain(..) {
             let mark = ChecksumMark { name, index, reader: engine.snapshot(), state, noted: now };
             let mut kept = self.shared.marks.lock();

@@ -24,6 +24,7 @@ use trivet_storage::budget::CHANGES;
 use crate::handle::Shard;
 use crate::metrics;
 use crate::proposing::proposer::PendingKind;
+use crate::state::{REQUEST_RETENTION_MS, State};
 
 /// How long a checksum mark is kept for late requests.
 const CHECKSUM_MARK_AGE_MAX: Duration = Duration::from_secs(60);
@@ -132,7 +133,7 @@ impl Shard {
         // shard's last deletions, and they would never be trimmed.
         let moved = horizon.millis() >= state.horizon.millis() + HORIZON_STEP_MS;
         let comes_to_rest = horizon == state.last_timestamp && horizon > state.horizon && self.is_idle(horizon_ms);
-        if moved || comes_to_rest {
+        if moved || comes_to_rest || keeps_expired_outcomes(&state, self.clock.wall_ms()) {
             // A failure does no harm: the next call, or the next leader, proposes it again.
             let _ = self.enqueue(PendingKind::Horizon(horizon), 0, deadline).await;
         }
@@ -169,11 +170,37 @@ impl Shard {
     }
 }
 
+/// Whether an idle shard needs one more entry to drop the outcomes of its last requests. An outcome can contain a row's
+/// value. If the history window is short, the horizon comes to rest before these requests have expired.
+fn keeps_expired_outcomes(state: &State, wall_ms: u64) -> bool {
+    let has_outcomes = state.issued_max_ms > 0 && state.issued_max_ms >= state.requests_from_ms;
+    let have_expired = wall_ms >= state.issued_max_ms.saturating_add(REQUEST_RETENTION_MS + HORIZON_STEP_MS);
+    state.horizon >= state.last_timestamp && has_outcomes && have_expired
+}
+
 #[cfg(test)]
 mod tests {
     use trivet_base::runtime::Clock;
+    use trivet_base::types::Epoch;
 
     use super::*;
+
+    #[test]
+    fn an_idle_shard_lets_its_last_requests_expire_with_one_entry() {
+        let late_ms = 5_000 + 2 * REQUEST_RETENTION_MS;
+        let mut state = State::fresh(TableId(1), "a".into(), "z".into(), Epoch(1));
+        assert!(!keeps_expired_outcomes(&state, late_ms), "it has seen no request");
+
+        state.issued_max_ms = 5_000;
+        state.last_timestamp = Timestamp::from_millis(5_000);
+        assert!(!keeps_expired_outcomes(&state, late_ms), "the horizon still has to move");
+        state.raise_horizon(state.last_timestamp);
+        assert!(!keeps_expired_outcomes(&state, 5_000 + REQUEST_RETENTION_MS));
+        assert!(keeps_expired_outcomes(&state, late_ms));
+
+        state.requests_from_ms = crate::requests_from(Timestamp::from_millis(late_ms));
+        assert!(!keeps_expired_outcomes(&state, late_ms));
+    }
 
     #[test]
     fn a_view_being_built_can_delay_the_trimming_of_history_only_for_a_limited_time() {

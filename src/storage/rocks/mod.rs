@@ -489,6 +489,11 @@ impl Engine for Rocks {
         self.rewrite_deleted(unowned, urgent)
     }
 
+    fn rewrite_logs(&self) -> Result<bool> {
+        let _hurry = PACER.hurry();
+        Ok(self.clear_write_ahead_log()? && self.compact_log()?)
+    }
+
     fn free_bytes(&self) -> Result<u64> {
         let space = self.device()?;
         Ok(space.f_bavail.saturating_mul(space.f_frsize))

@@ -114,8 +114,9 @@ const OPEN_FILES_MAX: i32 = 512;
 /// Table files are written to the disk in steps of this size, so that the log's fsync never waits for the whole output
 /// of a flush.
 const WRITEBACK_BYTES: u64 = 1 << 20;
-/// Age at which a file is compacted in any case, so that idle tables also lose versions older than the history window.
-const PERIODIC_COMPACTION_SECONDS: u64 = 24 * 60 * 60;
+/// Age at which a file is compacted in any case. A node compacts all files once a day, so a shorter time would rewrite
+/// them twice.
+const PERIODIC_COMPACTION_SECONDS: u64 = 3 * 24 * 60 * 60;
 /// The effort of zstd. The lowest one keeps compactions cheap.
 const ZSTD_EFFORT: i32 = 1;
 /// The option that an open store gets at [`Level::ZSTD`]. Older builds cannot read such files.

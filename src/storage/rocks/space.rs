@@ -61,16 +61,8 @@ impl Rocks {
         if self.is_held() {
             return Ok(false);
         }
-        self.sync()?;
-
-        // RocksDB can free a file of the write-ahead log only when every family has flushed its records in that file.
-        // The smaller families are flushed first: this may free older files, whose space the next flush may need.
-        for family in [Family::Raft, Family::Log, Family::Data] {
-            let most = self.property(family, "rocksdb.cur-size-all-mem-tables");
-            if !self.fits(family, ReadTier::Memtable, most)? {
-                return Ok(false);
-            }
-            self.db().flush_cf(self.database.family(family))?;
+        if !self.flush_all()? {
+            return Ok(false);
         }
 
         if self.log_bytes() >= LOG_BYTES_MIN {
@@ -79,6 +71,36 @@ impl Rocks {
 
         // `&` runs the second rewrite even if the first one lacks the disk space.
         Ok(self.rewrite_log(urgent)? & self.rewrite_data(unowned, urgent)?)
+    }
+
+    /// Flushes all families, so that RocksDB can free the files of the write-ahead log. Returns false if the disk has
+    /// too little free space.
+    fn flush_all(&self) -> Result<bool> {
+        self.sync()?;
+
+        // The smaller families are flushed first: this may free older files, whose space the next flush may need.
+        for family in [Family::Raft, Family::Log, Family::Data] {
+            let most = self.property(family, "rocksdb.cur-size-all-mem-tables");
+            if !self.fits(family, ReadTier::Memtable, most)? {
+                return Ok(false);
+            }
+            self.db().flush_cf(self.database.family(family))?;
+        }
+        Ok(true)
+    }
+
+    /// Removes all earlier records from the files of the write-ahead log, also from those that are kept for reuse.
+    /// Returns false if the disk has too little free space.
+    pub(super) fn clear_write_ahead_log(&self) -> Result<bool> {
+        // A file is reused only when its records are flushed, and RocksDB frees it in the background. So one round may
+        // miss a file that holds old records.
+        for _ in 0..2 {
+            if !self.flush_all()? {
+                return Ok(false);
+            }
+            self.truncate_log_files()?;
+        }
+        Ok(true)
     }
 
     /// Disk space of the write-ahead log's files, including those kept for reuse.
@@ -112,9 +134,16 @@ impl Rocks {
         if !is_worth_rewriting(total.saturating_sub(alive), total, urgent) {
             return Ok(true);
         }
+        self.compact_log()
+    }
 
+    /// Compacts all of family `Log`. Returns false if the disk has too little free space.
+    pub(super) fn compact_log(&self) -> Result<bool> {
         // A compaction keeps everything that a snapshot sees, even purged entries.
-        let most = if self.snapshots() > 0 { total } else { alive };
+        let most = match self.snapshots() {
+            0 => self.file_bytes(Family::Log, &self.groups()?),
+            _ => self.property(Family::Log, "rocksdb.total-sst-files-size"),
+        };
         if !self.fits(Family::Log, ReadTier::All, most)? {
             return Ok(false);
         }

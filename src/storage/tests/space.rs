@@ -213,3 +213,38 @@ fn memtables_stay_within_the_write_buffer_limit() {
     assert!(most > BOUND as f64 / 4.0, "the memory is used: {most}");
     assert!(most <= BOUND as f64 * 1.1, "{most} bytes of {BOUND}");
 }
+
+#[test]
+fn no_file_has_a_purged_entry_after_the_logs_are_rewritten() {
+    const SECRET: &[u8] = b"an address that must disappear";
+    let directory = tempfile::tempdir().unwrap();
+    let store = open(directory.path()).unwrap();
+    let files_with_secret = || {
+        let copy = crash_copy(&store, directory.path());
+        let paths = std::fs::read_dir(copy.path().join("db")).unwrap().map(|file| file.unwrap().path());
+        let has_secret = |bytes: Vec<u8>| bytes.windows(SECRET.len()).any(|window| window == SECRET);
+        let found = paths.filter(|path| has_secret(std::fs::read(path).unwrap()));
+        found.map(|path| path.extension().unwrap().to_str().unwrap().to_owned()).collect::<Vec<_>>()
+    };
+
+    // The entries reach table files, the current file of the write-ahead log, and the files that are kept for reuse.
+    let group = ShardId(1);
+    for index in 1..=4 {
+        store.reclaim(&Vec::new(), false).unwrap();
+        let mut batch = Batch::new();
+        batch.put(Family::Log, log_keys::entry(group, index), [&value(index)[..1_000], SECRET].concat());
+        store.write(batch).unwrap();
+    }
+    let mut batch = Batch::new();
+    let (start, end) = log_keys::entries_range(group, 0, 5);
+    batch.delete_range(Family::Log, start, end);
+    batch.put(Family::Log, log_keys::entry(group, 5), "kept");
+    store.write(batch).unwrap();
+    store.sync().unwrap();
+
+    let before = files_with_secret();
+    assert!(["log", "sst"].iter().all(|kind| before.iter().any(|found| found == kind)), "{before:?}");
+    assert!(store.rewrite_logs().unwrap());
+    assert_eq!(files_with_secret(), Vec::<String>::new());
+    assert_eq!(dump_all(&*store, Family::Log), [(log_keys::entry(group, 5), Bytes::from("kept"))]);
+}
