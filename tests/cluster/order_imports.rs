@@ -12,6 +12,12 @@ C3,17850.0,2010-12-02 10:00:00,tea,-1,2.55,Tea
 ";
 const OPTIONS: &str = "--map order_id=Invoice,user_id=Customer,created_ms=Date --default status=paid,user_id=guest \
                        --time-zone UTC";
+const SHOPIFY: &str = "\
+Name,Email,Financial Status,Fulfillment Status,Currency,Total,Created at,Lineitem quantity,Lineitem name,Refunded Amount
+#1,ana@example.org,partially_refunded,fulfilled,EUR,20.00,2024-05-01 10:00:00 -0700,2,Tea,5.00
+#1,ana@example.org,,,,,2024-05-01 10:00:00 -0700,0,Cup,
+#2,ana@example.org,pending,unfulfilled,JPY,1500,2024-05-02 10:00:00 -0700,1,Pot,0
+";
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
@@ -64,4 +70,39 @@ async fn an_order_import_stores_whole_orders_once_and_reports_other_content() {
     assert!(import(&dated.repeat(2), "--dry-run").err.contains("1 order with a repeated order_id"));
     let dated = import(dated, "");
     assert!(dated.code == 0 && dated.err.contains("before 1980 in 1 order"), "{dated:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn an_order_export_is_imported_again_unchanged() {
+    let source = Cluster::of(1).await;
+    let target = Cluster::of(1).await;
+    let run = |cluster: &Cluster, line: &str| cluster.trivet(&line.split_whitespace().collect::<Vec<_>>()).ok();
+    let import = |cluster: &Cluster, text: &str| {
+        let path = cluster.root().join("orders");
+        std::fs::write(&path, text).expect("written");
+        run(cluster, &format!("order import {}", path.display()))
+    };
+    let export = |cluster: &Cluster| {
+        let mut lines: Vec<String> = run(cluster, "order export").lines().map(str::to_owned).collect();
+        lines.sort();
+        lines
+    };
+    for cluster in [&source, &target] {
+        run(cluster, "order setup --shards 1");
+    }
+
+    import(&source, SHOPIFY);
+    run(&source, "order update #1 --refund 1 --field tracking=A");
+    run(&source, "order transition #1 completed");
+    run(&source, "order create --user bo --key sale --amount 8");
+    run(&source, "order create --user bo --key return --amount 3 --credit-note");
+    let exported = export(&source);
+    assert!(
+        exported[0].contains(r#""amount":14.00"#) && exported[0].contains(r#""trivet_refunded":6.00"#),
+        "{exported:?}"
+    );
+
+    assert!(import(&target, &exported.join("\n")).starts_with("imported 4 orders"));
+    assert_eq!(export(&target), exported);
 }

@@ -29,8 +29,9 @@ type Fields<'a> = BTreeMap<String, &'a RawValue>;
 
 impl Documents {
     /// Reads the documents of a text. `lines` contains the line number of the text's next byte.
-    pub fn new(text: DecodedText, lines: LineCounter, wrapper: Option<&str>) -> Documents {
-        Documents { splitter: JsonSplitter::new(text, lines, RECORD_BYTES_MAX).unwrapping(wrapper), tables: Vec::new() }
+    pub fn new(text: DecodedText, lines: LineCounter, shape: &Shape) -> Documents {
+        let splitter = JsonSplitter::new(text, lines, RECORD_BYTES_MAX);
+        Documents { splitter: splitter.unwrapping(shape.wrapper).within(shape.list.clone()), tables: Vec::new() }
     }
 
     /// Warnings about the documents so far.

@@ -132,6 +132,18 @@ impl CsvLayout {
     }
 }
 
+/// The names in the header, without consuming the text. Empty if the text has no readable header.
+pub fn column_names(text: &mut DecodedText, separator: Option<char>) -> Vec<String> {
+    // The first line may only name the separator.
+    let head = text.head(has_line);
+    let is_hint = |record: &CsvRecord| record.fields[0].to_ascii_lowercase().starts_with("sep=");
+    let header = |separator| records(head, separator, LineCounter::at(1)).ok()?.into_iter().find(|it| !is_hint(it));
+
+    let separators = separator.map_or(SEPARATORS.to_vec(), |separator| vec![separator]);
+    let widest = separators.into_iter().rev().filter_map(header).max_by_key(|record| record.fields.len());
+    widest.iter().flat_map(|record| &record.fields).map(|name| name.trim().to_owned()).collect()
+}
+
 /// Whether the text contains a complete line that is not empty.
 pub fn has_line(head: &[u8]) -> bool {
     head.trim_ascii_start().iter().any(|byte| matches!(byte, b'\n' | b'\r'))

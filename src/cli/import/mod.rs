@@ -21,6 +21,7 @@ mod documents;
 mod flight;
 mod header;
 mod load;
+mod nested;
 pub(crate) mod options;
 mod records;
 pub(crate) mod repeats;

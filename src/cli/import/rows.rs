@@ -12,6 +12,7 @@ use trivet_base::types::Template;
 use super::cell::Mark;
 use super::decode::{DecodedText, Encoding};
 use super::documents::Documents;
+use super::header::column_names;
 use super::records::{LineCounter, skip_line};
 use super::table::CsvRows;
 
@@ -67,6 +68,8 @@ pub struct Shape {
     pub optional_text: Vec<String>,
     /// JSON: an object that begins with a list of this name only wraps the documents in that list.
     pub wrapper: Option<&'static str>,
+    /// JSON: the path of the lists whose elements are the documents.
+    pub list: Option<String>,
     /// Whether an empty file of unknown format has no rows. Otherwise it is a CSV file that lacks its header.
     pub may_be_empty: bool,
 }
@@ -103,15 +106,21 @@ enum RowParser {
     Documents(Box<Documents>),
 }
 
-impl Rows {
+/// A file whose format is known. The rest of its shape can still depend on its header.
+pub struct OpenedFile {
+    text: DecodedText,
+    lines: LineCounter,
+    format: Format,
+}
+
+impl OpenedFile {
     /// Opens a file. `read_bytes` counts the bytes read from disk.
-    pub fn open(path: &Path, shape: Shape, read_bytes: Arc<AtomicU64>) -> Result<Rows, String> {
+    pub fn open(path: &Path, shape: &Shape, read_bytes: Arc<AtomicU64>) -> Result<OpenedFile, String> {
         let file = File::open(path).map_err(|error| format!("cannot open the file: {error}"))?;
-        Rows::new(Counting { inner: file, read_bytes }, shape)
+        OpenedFile::new(Counting { inner: file, read_bytes }, shape)
     }
 
-    /// Reads rows from any source.
-    pub fn new(source: impl Read + Send + 'static, shape: Shape) -> Result<Rows, String> {
+    fn new(source: impl Read + Send + 'static, shape: &Shape) -> Result<OpenedFile, String> {
         let mut text = DecodedText::open(source, shape.encoding)?;
         let mut lines = LineCounter::at(1);
         for _ in 0..shape.skip_lines {
@@ -128,12 +137,35 @@ impl Rows {
                 _ => Format::Csv,
             }
         });
+        Ok(OpenedFile { text, lines, format })
+    }
 
+    /// The names of the columns; `None` for JSON.
+    pub fn columns(&mut self, shape: &Shape) -> Option<Vec<String>> {
+        let names = || shape.columns.clone().unwrap_or_else(|| column_names(&mut self.text, shape.separator));
+        (self.format == Format::Csv).then(names)
+    }
+
+    /// Begins to read the rows.
+    pub fn rows(self, shape: Shape) -> Result<Rows, String> {
+        let OpenedFile { text, lines, format } = self;
         let source = match format {
             Format::Csv => RowParser::Table(Box::new(CsvRows::open(text, &shape, lines)?)),
-            Format::Jsonl => RowParser::Documents(Box::new(Documents::new(text, lines, shape.wrapper))),
+            Format::Jsonl => RowParser::Documents(Box::new(Documents::new(text, lines, &shape))),
         };
         Ok(Rows { shape, source, ended: false })
+    }
+}
+
+impl Rows {
+    /// Opens a file. `read_bytes` counts the bytes read from disk.
+    pub fn open(path: &Path, shape: Shape, read_bytes: Arc<AtomicU64>) -> Result<Rows, String> {
+        OpenedFile::open(path, &shape, read_bytes)?.rows(shape)
+    }
+
+    /// Reads rows from any source.
+    pub fn new(source: impl Read + Send + 'static, shape: Shape) -> Result<Rows, String> {
+        OpenedFile::new(source, &shape)?.rows(shape)
     }
 
     /// The next row; `None` at the end. An error starts with its line number.
@@ -490,6 +522,27 @@ mod tests {
         let lines: Vec<u64> = rows(pages, wrapped.clone()).into_iter().map(|row| row.expect("a row").0).collect();
         assert_eq!(lines, [2, 3, 4, 5]);
         assert!(error("{\"orders\":[{\"id\":1}", wrapped).contains("cut off"));
+    }
+
+    #[test]
+    fn nested_lists_of_documents_are_imported_by_their_path() {
+        let nested = Shape { list: Some("payload.Orders".to_owned()), ..jsonl() };
+        let pages = concat!(
+            "[{\"Orders\": [{\"id\":0}], \"payload\": {\"next\": \"\\\"Orders\\\":[\", \"Orders2\": [{\"id\":0}],\n",
+            "\"Orders\" : [{\"id\":1},\n{\"id\":2}], \"more\": [{\"id\":0}]}},\n",
+            "{\"payload\":{\"Orders\":[]}}]{\"payload\":{\"Orders\":[{\"id\":3}]}}"
+        );
+        let found = rows(pages, nested.clone()).into_iter().map(|row| row.expect("a row"));
+        assert_eq!(found.map(|(line, id, _)| format!("{line}:{id}")).collect::<Vec<_>>(), ["2:1", "3:2", "4:3"]);
+
+        for (text, expected) in [
+            ("{\"payload\":{\"Orders\":[{\"id\":1}", "cut off"),
+            ("{\"payload\":{\"Orders\":[{\"id\":1}]", "cut off"),
+            ("{\"payload\":{\"orders\":[]}}", "has no list payload.Orders"),
+            (&"[".repeat(200), "levels"),
+        ] {
+            assert!(error(text, nested.clone()).contains(expected), "{text}");
+        }
     }
 
     #[test]

@@ -5,6 +5,7 @@
 use serde_json::value::RawValue;
 
 use super::decode::DecodedText;
+use super::nested::ListFinder;
 use super::records::LineCounter;
 
 /// Finds the bounds of documents. It does not check their syntax.
@@ -19,6 +20,8 @@ pub struct JsonSplitter {
     wrapper: Option<String>,
     /// Whether the current array lies in such an object.
     is_wrapped: bool,
+    /// Finds the arrays if they lie within documents.
+    nested: Option<ListFinder>,
 }
 
 /// The text of one document.
@@ -34,12 +37,26 @@ pub struct SplitDocument<'a> {
 impl JsonSplitter {
     /// Splits a text into documents of at most `bytes_max` bytes. `lines` has the line number of the text's next byte.
     pub(super) fn new(text: DecodedText, lines: LineCounter, bytes_max: usize) -> JsonSplitter {
-        JsonSplitter { text, lines, bytes_max, document: Vec::new(), array: None, wrapper: None, is_wrapped: false }
+        JsonSplitter {
+            text,
+            lines,
+            bytes_max,
+            document: Vec::new(),
+            array: None,
+            wrapper: None,
+            is_wrapped: false,
+            nested: None,
+        }
     }
 
     /// If an object begins with a list of this name, the documents are the elements of that list.
     pub(super) fn unwrapping(self, name: Option<&str>) -> JsonSplitter {
         JsonSplitter { wrapper: name.map(|name| format!("{{\"{name}\":[")), ..self }
+    }
+
+    /// With a path, the documents are the elements of the lists at that path.
+    pub(super) fn within(self, path: Option<String>) -> JsonSplitter {
+        JsonSplitter { nested: path.map(ListFinder::new), ..self }
     }
 
     /// Splits a text that is in memory. All its documents are whole.
@@ -60,6 +77,13 @@ impl JsonSplitter {
     /// Skips the text between documents and returns the line of the next document.
     fn find(&mut self) -> Result<Option<u64>, String> {
         loop {
+            if let (Some(finder), None) = (&mut self.nested, self.array) {
+                if !finder.enter_next(&mut self.text, &mut self.lines)? {
+                    return Ok(None);
+                }
+                self.array = Some(self.lines.line);
+            }
+
             let bytes = self.text.fill().map_err(|error| format!("line {}: {error}", self.lines.line))?;
             if bytes.is_empty() {
                 return match self.array {
@@ -74,6 +98,7 @@ impl JsonSplitter {
             let mut is_found = false;
             for &byte in bytes {
                 match byte {
+                    _ if self.array.is_none() && self.nested.is_some() => break,
                     b'[' if self.array.is_none() => self.array = Some(self.lines.line),
                     b']' if self.array.is_some() => self.array = None,
                     b' ' | b'\t' | b'\r' | b'\n' | b',' => {}

@@ -1,29 +1,55 @@
 //! Builds the stored document of an order from its records: one document, or one line for each item.
 //!
-//! Stored amounts and quantities have no sign. So an order with a negative amount becomes a credit note.
+//! Stored amounts and quantities have no sign. So an order with a negative amount becomes a credit note. An item
+//! has at least one piece, so the lines with the quantity 0 go into an own field.
 
 use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 
 use serde_json::value::RawValue;
-use trivet_client::orders::{CREDIT_FIELD, PLAUSIBLE_TIMES_MS};
+use trivet_client::orders::{CREDIT_FIELD, CURRENCY_FIELD, PLAUSIBLE_TIMES_MS, Status};
 
-use super::mapping::{OrderMapping, Origins};
+use super::mapping::{OrderMapping, Origins, REFUNDED_FIELD};
+use super::money::{self, SeenSigns, WrittenMoney};
 use super::numbers::{self, ExactDecimal};
-use super::record::{FileRecord, Value};
+use super::record::{FileRecord, Line, Value, without_formula};
 use crate::common::text;
-use crate::import::cell::{Cell, DecimalMark};
+use crate::import::cell::{Cell, DecimalMark, Mark};
 
 /// A till stamps each line with its own time. Lines that are further apart belong to two orders with one id.
 const LINES_APART_MAX_MS: u64 = 3_600_000;
+/// The own field with the lines that have the quantity 0.
+const CANCELLED_FIELD: &str = "cancelled_items";
+
+/// How the files write their values.
+pub struct Notation {
+    /// Whether the file of the orders is CSV.
+    pub is_csv: bool,
+    /// Whether the file of `--items` is CSV.
+    pub are_items_csv: bool,
+    /// CSV columns whose ids stay as they are written.
+    pub verbatim: Vec<String>,
+    /// The value of `--decimal`.
+    pub decimal: Option<Mark>,
+}
+
+/// Where the items of an order are.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum ItemPlace {
+    /// In a list within the order's only record.
+    List,
+    /// Each record of the order is an item.
+    Lines,
+    /// In the records from the file of `--items`, which follow that of the order.
+    OtherFile,
+}
 
 /// Converts the records of one file.
 pub struct Converter {
     /// Where each field gets its value.
     pub mapping: OrderMapping,
-    is_csv: bool,
-    /// CSV columns whose ids stay as they are written.
-    verbatim: Vec<String>,
+    notation: Notation,
+    signs: SeenSigns,
     /// How often the converter has supplied or changed a value, by the kind of the change.
     remarks: RefCell<BTreeMap<String, u64>>,
     /// For each field, a note about its first id such as 17.850.
@@ -49,15 +75,15 @@ struct SignedItem<'a> {
 
 /// A JSON object under construction.
 #[derive(Default)]
-struct JsonObject(Vec<(String, String)>);
+pub struct JsonObject(Vec<(String, String)>);
 
 impl Converter {
-    /// A converter for a CSV or JSON file. `verbatim` has the columns of `--text`.
-    pub fn new(mapping: OrderMapping, is_csv: bool, verbatim: Vec<String>) -> Converter {
+    /// A converter that has seen no records.
+    pub fn new(mapping: OrderMapping, notation: Notation) -> Converter {
         Converter {
             mapping,
-            is_csv,
-            verbatim,
+            notation,
+            signs: SeenSigns::default(),
             remarks: RefCell::default(),
             formatted_ids: RefCell::default(),
             wrong_format: OnceCell::new(),
@@ -73,46 +99,67 @@ impl Converter {
     pub fn into_notes(self) -> Vec<String> {
         let remarks = self.remarks.take().into_iter();
         let remarks = remarks.map(|(what, count)| format!("{what} ({})", text::count(count, "time")));
-        remarks.chain(self.formatted_ids.take().into_values()).collect()
+        remarks.chain(self.formatted_ids.take().into_values()).chain(self.signs.note()).collect()
     }
 
     /// Whether the record is an item, and not a whole order.
     pub fn is_item(&self, record: &FileRecord<'_>) -> bool {
         let list = &self.mapping.order["items"];
         let product = &self.mapping.item["product_id"];
-        let has_list = list.is_mapped || (!self.is_csv && record.value("items", list).is_some());
-        !has_list && (record.value("product_id", product).is_some() || product.default.is_some())
+        let has_list = list.is_mapped || (!self.notation.is_csv && record.value("items", list).is_some());
+        let is_given = product.default.is_some() || product.expression.is_some();
+        !has_list && (is_given || record.value("product_id", product).is_some())
     }
 
-    /// The id of the order that a record belongs to.
-    pub fn order_id(&self, record: &FileRecord<'_>) -> Result<String, String> {
-        let part = MappedRecords { records: std::slice::from_ref(record), origins: &self.mapping.order };
-        Ok(self.required(part, "order_id", |value| self.id(value))?.0)
+    /// The id that the file gives to the order of a record.
+    pub fn order_id(&self, record: &mut FileRecord<'_>) -> Result<String, String> {
+        let origins = if record.line.is_of_items() { &self.mapping.item } else { &self.mapping.order };
+        let records = std::slice::from_mut(record);
+        if self.mapping.has_expressions
+            && let Some(expression) = &origins["order_id"].expression
+        {
+            self.compute("order_id", expression, records)?;
+        }
+        Ok(self.required(MappedRecords { records, origins }, "order_id", |value| self.id(value))?.0)
     }
 
     /// The document of an order. `records` are its lines, or its one document.
-    pub fn order(&self, records: &[FileRecord<'_>], are_items: bool) -> Result<String, String> {
+    pub fn order(&self, records: &mut [FileRecord<'_>], place: ItemPlace) -> Result<String, String> {
+        self.signs.begin_order();
+        let (records, other_file) = records.split_at_mut(records.partition_point(|record| !record.line.is_of_items()));
+        check_count(records, other_file, place)?;
+        if self.mapping.has_expressions {
+            self.compute_all(&self.mapping.order, records)?;
+            self.compute_items(if place == ItemPlace::Lines { records } else { other_file })?;
+        }
+
         let part = MappedRecords { records, origins: &self.mapping.order };
         let mut order = JsonObject::default();
-        let key_field = if part.expects("business_key") { "business_key" } else { "order_id" };
-        for (name, field) in [("order_id", "order_id"), ("business_key", key_field), ("user_id", "user_id")] {
-            order.add_text(name, &self.required(part, field, |value| self.id(value))?.0);
-        }
+        let lost_id = self.add_ids(&mut order, part)?;
         let (status, _) = self.required(part, "status", |value| value.read(|word| self.mapping.status(word)))?;
         order.add_text("status", status.as_str());
 
-        let list = if are_items { String::new() } else { self.list(part)? };
-        let listed = if are_items { Vec::new() } else { parse_items(&list, records[0].line)? };
-        let items = if are_items { records } else { &listed };
+        let list = if place == ItemPlace::List { self.list(part)? } else { String::new() };
+        let mut listed = if place == ItemPlace::List { parse_items(&list, records[0].line)? } else { Vec::new() };
+        self.compute_items(&mut listed)?;
+        let items: &[FileRecord<'_>] = match place {
+            ItemPlace::List => &listed,
+            ItemPlace::Lines => records,
+            ItemPlace::OtherFile => self.joined(part, other_file)?,
+        };
         let items = items.iter().map(|record| self.item(record)).collect::<Result<Vec<_>, _>>()?;
 
-        let (signed, amount) = self.amount(part, &items)?;
+        let (signed, amount) = self.amount(part, &items, status, place)?;
         let is_credit = is_credit(signed, &items)?;
         // A credit note stores its amount in `CREDIT_FIELD` instead.
         order.add("amount", if is_credit { "0.00" } else { &amount });
         let price_sign = if is_credit && has_negative_prices(&items) { -1 } else { 1 };
-        let items = items.iter().map(|item| self.stored_item(item, price_sign, are_items));
-        order.add("items", format!("[{}]", items.collect::<Result<Vec<_>, _>>()?.join(",")));
+        let stored = |are_cancelled: bool| -> Result<String, String> {
+            let chosen = items.iter().filter(|item| item.is_cancelled() == are_cancelled);
+            let chosen = chosen.map(|item| self.stored_item(item, price_sign, place));
+            Ok(format!("[{}]", chosen.collect::<Result<Vec<_>, _>>()?.join(",")))
+        };
+        order.add("items", stored(false)?);
 
         let created_ms = self.time(part, "created_ms")?.ok_or_else(|| part.lacks("created_ms"))?;
         order.add("created_ms", created_ms);
@@ -121,42 +168,96 @@ impl Converter {
             self.remark("an order with a negative amount or negative quantities is a credit note".to_owned());
             order.add(CREDIT_FIELD, amount);
         }
+        if items.iter().any(SignedItem::is_cancelled) {
+            self.remark(format!("an order keeps its lines with the quantity 0 in {CANCELLED_FIELD}"));
+            order.add(CANCELLED_FIELD, stored(true)?);
+        }
+        if let Some(id) = lost_id {
+            order.add_text("source_order_id", &id);
+        }
 
-        self.add_mapped(&mut order, part, &[])?;
-        if !are_items {
+        // The currency comes after all amounts, because their signs must fit it.
+        self.add_mapped(&mut order, part, &[CURRENCY_FIELD])?;
+        if let Some(code) = self.currency(part)? {
+            order.add_text(CURRENCY_FIELD, &code);
+        }
+        if place != ItemPlace::Lines {
             self.add_rest(&mut order, part, &[part.origins]);
         }
         Ok(order.into_json())
+    }
+
+    fn compute_items(&self, items: &mut [FileRecord<'_>]) -> Result<(), String> {
+        let mut items = items.chunks_mut(1).take_while(|_| self.mapping.has_expressions);
+        items.try_for_each(|item| self.compute_all(&self.mapping.item, item))
+    }
+
+    /// Adds the ids of an order. Returns the id that it has in the file, if none of them keeps that.
+    fn add_ids(&self, order: &mut JsonObject, part: MappedRecords<'_>) -> Result<Option<String>, String> {
+        let read = |field| self.required(part, field, |value| self.id(value)).map(|(id, _)| id);
+        let written = read("order_id")?;
+        let id = numbers::order_id(&written);
+        let key = if part.expects("business_key") { read("business_key")? } else { written.clone() };
+        order.add_text("order_id", &id);
+        order.add_text("business_key", &key);
+        order.add_text("user_id", &read("user_id")?);
+
+        if id == written {
+            return Ok(None);
+        }
+        self.remark(
+            "order_id has a hyphen for each slash, brace or blank, and %XX for letters outside ASCII".to_owned(),
+        );
+        Ok((key != written).then_some(written))
     }
 
     /// The JSON of an order's list of items. A CSV cell has it as a text.
     fn list(&self, part: MappedRecords<'_>) -> Result<String, String> {
         let unquoted =
             |value: Value<'_>| Ok(serde_json::from_str(value.json).unwrap_or_else(|_| value.json.to_owned()));
-        let (list, _) = self.required(part, "items", unquoted)?;
-        match part.records {
-            [first, second, ..] => Err(format!(
-                "line {}: line {} has the same order_id: remove one, or give --map product_id=COLUMN if they are items",
-                second.line, first.line
-            )),
-            _ => Ok(list),
+        Ok(self.required(part, "items", unquoted)?.0)
+    }
+
+    /// The items from the second file. If none is there, the files may be joined by the wrong columns.
+    fn joined<'a>(&self, part: MappedRecords<'_>, items: &'a [FileRecord<'a>]) -> Result<&'a [FileRecord<'a>], String> {
+        if items.is_empty() && part.origins["items"].default.is_none() {
+            let remedy = "check --map items.order_id=COLUMN, or accept such orders with --default 'items=[]'";
+            return Err(format!("line {}: order_id: no line of --items has this id: {remedy}", part.records[0].line));
         }
+        Ok(items)
     }
 
     fn item<'a>(&'a self, record: &'a FileRecord<'a>) -> Result<SignedItem<'a>, String> {
         let part = MappedRecords { records: std::slice::from_ref(record), origins: &self.mapping.item };
-        let money = |value: Value<'_>| self.number(value, numbers::exact);
+        let money = |value: Value<'_>| self.money(value);
+        let quantity = self.required(part, "quantity", |value| self.number(value, numbers::quantity))?;
         // Without an option, a column `total` could also be the total of the order.
-        let total = part.origins.contains_key("total").then(|| self.required(part, "total", money)).transpose()?;
-        Ok(SignedItem {
-            part,
-            quantity: self.required(part, "quantity", |value| self.number(value, numbers::quantity))?,
-            price: self.optional(part, "price", money)?,
-            total: total.map(|(total, _)| total),
-        })
+        let total = part.origins.contains_key("total").then(|| self.required(part, "total", money)).transpose();
+        let price = self.optional(part, "price", money);
+
+        // A cancelled line often has no price, or words such as "Not Available".
+        let (total, price) = match quantity.0 {
+            0 => (total.or_else(|why| self.ignore_words(part, "total", why))?, price.unwrap_or_default()),
+            _ => (total?, price?),
+        };
+        Ok(SignedItem { part, quantity, price, total: total.map(|(total, _)| total) })
     }
 
-    fn stored_item(&self, item: &SignedItem<'_>, price_sign: i64, is_line: bool) -> Result<String, String> {
+    /// Takes a value without digits for no value, and otherwise fails with the error of reading it.
+    fn ignore_words<T>(&self, part: MappedRecords<'_>, field: &str, why: String) -> Result<Option<T>, String> {
+        let values = part.records.iter().filter_map(|record| record.value(field, &part.origins[field]));
+        let mut texts = values.filter_map(|value| value.text());
+        if texts.any(|text| text.contains(|sign: char| sign.is_ascii_digit())) { Err(why) } else { Ok(None) }
+    }
+
+    fn currency(&self, part: MappedRecords<'_>) -> Result<Option<String>, String> {
+        match self.optional(part, CURRENCY_FIELD, |value| value.read(money::currency_code))? {
+            Some((code, value)) if value.is_default() => self.signs.currency(None, Some(code)),
+            stated => self.signs.currency(stated.map(|(code, _)| code), None),
+        }
+    }
+
+    fn stored_item(&self, item: &SignedItem<'_>, price_sign: i64, place: ItemPlace) -> Result<String, String> {
         let mut stored = JsonObject::default();
         stored.add_text("product_id", &self.required(item.part, "product_id", |value| self.id(value))?.0);
         stored.add("quantity", item.quantity.0.abs());
@@ -175,24 +276,47 @@ impl Converter {
             stored.add("total", total);
         }
 
-        self.add_mapped(&mut stored, item.part, &["price"])?;
+        let except: &[&str] = if place == ItemPlace::OtherFile { &["price", "order_id"] } else { &["price"] };
+        self.add_mapped(&mut stored, item.part, except)?;
         let used = [&self.mapping.item, &self.mapping.order];
-        self.add_rest(&mut stored, item.part, if is_line { &used } else { &used[..1] });
+        self.add_rest(&mut stored, item.part, if place == ItemPlace::Lines { &used } else { &used[..1] });
         Ok(stored.into_json())
     }
 
-    /// The exact amount of an order, and its stored form. A sum is rounded once.
-    fn amount(&self, part: MappedRecords<'_>, items: &[SignedItem<'_>]) -> Result<(ExactDecimal, String), String> {
-        let (exact, place) = if part.expects("amount") || items.is_empty() {
-            let (exact, value) = self.required(part, "amount", |value| self.number(value, numbers::exact))?;
-            // A column `amount` that is equal on all lines could also be the total of each line.
-            let is_guessed = !part.origins["amount"].is_mapped && self.values(part, "amount").len() > 1;
-            if is_guessed && sum(items) != Ok(exact) {
-                let remedy = "give --map amount=amount or --map items.total=amount";
-                return Err(value.error(&format!("may be the total of the order or of each line: {remedy}")));
+    /// The amount that the file states for an order, with its place.
+    fn stated_amount(
+        &self,
+        part: MappedRecords<'_>,
+        items: &[SignedItem<'_>],
+    ) -> Result<(ExactDecimal, String), String> {
+        let (exact, value) = match self.required(part, "amount", |value| self.money(value)) {
+            Err(why) if !items.is_empty() && items.iter().all(SignedItem::is_cancelled) => {
+                return Ok(self.ignore_words(part, "amount", why)?.unwrap_or_default());
             }
-            (exact, value.place())
+            stated => stated?,
+        };
+
+        // A column `amount` that is equal on all lines could also be the total of each line.
+        let is_guessed = !part.origins["amount"].is_mapped && self.values(part, "amount").len() > 1;
+        if is_guessed && sum(items) != Ok(exact) {
+            let remedy = "give --map amount=amount or --map items.total=amount";
+            return Err(value.error(&format!("may be the total of the order or of each line: {remedy}")));
+        }
+        Ok((exact, value.place()))
+    }
+
+    /// The exact amount of an order, and its stored form. A sum is rounded once.
+    fn amount(
+        &self,
+        part: MappedRecords<'_>,
+        items: &[SignedItem<'_>],
+        status: Status,
+        place: ItemPlace,
+    ) -> Result<(ExactDecimal, String), String> {
+        let (exact, place) = if part.expects("amount") || (items.is_empty() && place != ItemPlace::OtherFile) {
+            self.stated_amount(part, items)?
         } else {
+            check_cancelled_totals(items, status)?;
             (sum(items)?, format!("line {}: amount (the sum of the items)", part.records[0].line))
         };
         let amount = exact.amount(self.mapping.rounding).map_err(|why| format!("{place}: {exact} {why}"))?;
@@ -251,9 +375,19 @@ impl Converter {
         time.or_else(|why| placeholder.ok_or(why))
     }
 
+    /// Reads an amount, which may have a currency sign.
+    pub(super) fn money(&self, value: Value<'_>) -> Result<ExactDecimal, String> {
+        self.number(value, numbers::exact).or_else(|why| {
+            let text = value.text().unwrap_or_default();
+            let written = WrittenMoney::parse(without_formula(&text)).ok_or(why)?;
+            self.signs.add(written.sign, || format!("{}: {}", value.place(), value.shown()));
+            written.number(self.notation.decimal).map_err(|why| value.error(&why))
+        })
+    }
+
     /// Reads a number. The reader has not applied the file's decimal mark to a cell that has stayed a text.
     fn number<T>(&self, value: Value<'_>, parse: fn(&str) -> Result<T, String>) -> Result<T, String> {
-        let is_text_cell = self.is_csv && value.column.is_some() && value.json.starts_with('"');
+        let is_text_cell = self.is_csv(value.line) && !value.is_default() && value.is_text();
         value.read(|text| {
             let number = parse(text)?;
             if is_text_cell && Cell::read(text, DecimalMark::Unknown).is_err() {
@@ -264,9 +398,13 @@ impl Converter {
     }
 
     fn id(&self, value: Value<'_>) -> Result<String, String> {
-        let is_verbatim = match value.column {
-            Some(column) if self.is_csv => self.verbatim.iter().any(|name| name == column),
-            _ => value.json.starts_with('"'),
+        let is_kept = |column: &str| self.notation.verbatim.iter().any(|name| name == column);
+        let is_verbatim = match (value.column, value.expression) {
+            _ if !self.is_csv(value.line) => value.is_text(),
+            _ if value.json.starts_with(r#""=\""#) => true,
+            (Some(column), _) => is_kept(column),
+            (_, Some(expression)) => value.is_text() && expression.columns.iter().all(|column| is_kept(column)),
+            _ => true,
         };
         if is_verbatim {
             return value.read(|text| Ok(text.to_owned()));
@@ -286,12 +424,32 @@ impl Converter {
     fn add_mapped(&self, object: &mut JsonObject, part: MappedRecords<'_>, except: &[&str]) -> Result<(), String> {
         for field in part.origins.keys().filter(|field| !except.contains(&field.as_str())) {
             if !object.has(field)
-                && let Some((json, _)) = self.optional(part, field, |value| Ok(value.json))?
+                && let Some((_, value)) = self.optional(part, field, |value| Ok(value.json))?
             {
-                object.add(field, json);
+                match field.as_str() {
+                    _ if part.origins[field].is_matched => object.add(field, self.without_text_marker(value)),
+                    REFUNDED_FIELD if value.is_text() || value.expression.is_some() => {
+                        object.add(field, self.refund(value)?)
+                    }
+                    _ => object.add(field, value.json),
+                }
             }
         }
         Ok(())
+    }
+
+    fn refund(&self, value: Value<'_>) -> Result<impl ToString, String> {
+        self.money(value)?.amount(self.mapping.rounding).map_err(|why| value.error(&why))
+    }
+
+    /// The JSON of a value, without the `="…"` or the apostrophe that makes a spreadsheet keep leading zeros.
+    pub(super) fn without_text_marker(&self, value: Value<'_>) -> String {
+        let Some(text) = value.text().filter(|_| value.is_text() && self.is_csv(value.line)) else {
+            return value.json.to_owned();
+        };
+        let is_code =
+            |rest: &&str| rest.contains(|sign: char| sign.is_ascii_digit()) && !rest.contains(char::is_alphabetic);
+        serde_json::Value::from(text.strip_prefix('\'').filter(is_code).unwrap_or(without_formula(&text))).to_string()
     }
 
     /// Adds the columns that no field uses. A name that is taken gets a prefix.
@@ -320,16 +478,27 @@ impl Converter {
     fn values<'a>(&self, part: MappedRecords<'a>, field: &'a str) -> Vec<Value<'a>> {
         let origin = &part.origins[field];
         let values = part.records.iter().filter_map(|record| record.value(field, origin));
-        let values: Vec<_> = values.filter(|value| !value.is_empty(self.is_csv)).collect();
+        let values: Vec<_> = values.filter(|value| !self.is_empty(value)).collect();
         if !values.is_empty() {
             return values;
         }
 
-        if let Some(column) = origin.column.as_ref().filter(|_| origin.is_mapped) {
+        let expression = origin.expression.as_ref().and(origin.default.as_ref()).map(|_| "the expression");
+        if let Some(column) = origin.column.as_deref().filter(|_| origin.is_mapped).or(expression) {
             let result = origin.default.as_ref().map(|json| format!(", so {field} is {json}")).unwrap_or_default();
             self.remark(format!("{column} has no value{result}"));
         }
-        origin.default.iter().map(|json| Value { json, line: part.records[0].line, field, column: None }).collect()
+        let line = part.records[0].line;
+        origin.default.iter().map(|json| Value { json, line, field, column: None, expression: None }).collect()
+    }
+
+    /// Whether the file means "no value".
+    pub(super) fn is_empty(&self, value: &Value<'_>) -> bool {
+        value.is_empty(self.is_csv(value.line))
+    }
+
+    fn is_csv(&self, line: Line) -> bool {
+        if line.is_of_items() { self.notation.are_items_csv } else { self.notation.is_csv }
     }
 
     /// The value of a field, on which all lines that have one must agree.
@@ -347,7 +516,9 @@ impl Converter {
             if read(other)? != agreed {
                 let remedy = match field {
                     "amount" => "map the total of a line to items.total".to_owned(),
-                    "business_key" | "user_id" | "status" => "correct one of them".to_owned(),
+                    "business_key" | "user_id" | "status" | CURRENCY_FIELD | REFUNDED_FIELD => {
+                        "correct one of them".to_owned()
+                    }
                     _ => format!("map the column to items.{field}"),
                 };
                 let earlier = format!("{} on line {}", first.shown(), first.line);
@@ -381,12 +552,24 @@ impl MappedRecords<'_> {
     }
 
     fn lacks(&self, field: &str) -> String {
-        self.records[0].lacks(if field == "total" { "items.total" } else { field }, &self.origins[field])
+        let name = match field {
+            "total" => "items.total",
+            "order_id" if self.records[0].line.is_of_items() => "items.order_id",
+            _ => field,
+        };
+        self.records[0].lacks(name, &self.origins[field])
+    }
+}
+
+impl SignedItem<'_> {
+    fn is_cancelled(&self) -> bool {
+        self.quantity.0 == 0
     }
 }
 
 impl JsonObject {
-    fn add(&mut self, name: &str, json: impl ToString) {
+    /// Appends a field.
+    pub fn add(&mut self, name: &str, json: impl ToString) {
         self.0.push((name.to_owned(), json.to_string()));
     }
 
@@ -398,13 +581,41 @@ impl JsonObject {
         self.0.iter().any(|(known, _)| known == name)
     }
 
-    fn into_json(self) -> String {
+    /// The text of the object.
+    pub fn into_json(self) -> String {
         let fields = self.0.into_iter().map(|(name, json)| format!("{}:{json}", serde_json::Value::from(name)));
         format!("{{{}}}", fields.collect::<Vec<_>>().join(","))
     }
 }
 
-fn parse_items(list: &str, line: u64) -> Result<Vec<FileRecord<'_>>, String> {
+/// Checks that an order has one record, unless its records are its items.
+fn check_count(records: &[FileRecord<'_>], other_file: &[FileRecord<'_>], place: ItemPlace) -> Result<(), String> {
+    match (records, other_file) {
+        ([], [item, ..]) => Err(format!(
+            "line {}: order_id: no order has this id: add the order, or check --map items.order_id=COLUMN",
+            item.line
+        )),
+        ([first, second, ..], _) if place != ItemPlace::Lines => {
+            let other =
+                if place == ItemPlace::List { ", or give --map product_id=COLUMN if they are items" } else { "" };
+            Err(format!("line {}: line {} has the same order_id: remove one{other}", second.line, first.line))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// A line without pieces may be a fee, or a cancelled line that has kept its total.
+fn check_cancelled_totals(items: &[SignedItem<'_>], status: Status) -> Result<(), String> {
+    let has_total = |item: &&SignedItem<'_>| item.is_cancelled() && item.total.is_some_and(|total| total.sign() != 0);
+    match items.iter().find(has_total).filter(|_| status != Status::Cancelled) {
+        Some(item) => Err(item.quantity.1.error(
+            "has a total, which may or may not count: map amount, or give an expression for quantity or items.total",
+        )),
+        None => Ok(()),
+    }
+}
+
+fn parse_items(list: &str, line: Line) -> Result<Vec<FileRecord<'_>>, String> {
     let items: Vec<&RawValue> = serde_json::from_str(list)
         .map_err(|_| format!("line {line}: items is not a JSON list: name the list with --map items=FIELD"))?;
     items.into_iter().map(|item| FileRecord::parse(item.get().as_bytes(), line)).collect()
@@ -414,6 +625,7 @@ fn sum(items: &[SignedItem<'_>]) -> Result<ExactDecimal, String> {
     items.iter().try_fold(ExactDecimal::default(), |sum, item| {
         let total = match (item.total, item.price) {
             (Some(total), _) => Some(total),
+            (None, _) if item.is_cancelled() => Some(ExactDecimal::default()),
             (None, Some((price, _))) => price.times(item.quantity.0),
             (None, None) => return Err(format!("{}; or map items.total or amount", item.part.lacks("price"))),
         };

@@ -2,15 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use trivet_client::orders::Status;
+use trivet_client::orders::{CURRENCY_FIELD, Status};
 
+use super::expression::{self, Expression};
 use super::numbers::Rounding;
 use super::times::TimeOptions;
 use crate::import::rows::Shape;
 
+/// The sum of the partial refunds of an order.
+pub const REFUNDED_FIELD: &str = "trivet_refunded";
 /// The fields that come from the column of their own name, unless an option says otherwise.
-const ORDER_FIELDS: [&str; 8] =
-    ["order_id", "business_key", "user_id", "status", "amount", "items", "created_ms", "updated_ms"];
+const ORDER_FIELDS: [&str; 9] =
+    ["order_id", "business_key", "user_id", "status", "amount", "items", "created_ms", "updated_ms", CURRENCY_FIELD];
 const ITEM_FIELDS: [&str; 3] = ["product_id", "quantity", "price"];
 /// The fields that the CSV reader must not turn into numbers. Several of them can share a column.
 const TEXT_FIELDS: [&str; 7] =
@@ -19,7 +22,7 @@ const TEXT_FIELDS: [&str; 7] =
 /// How the rows of a file become orders.
 #[derive(Clone, Debug, clap::Args)]
 pub struct MappingOptions {
-    /// The columns or JSON paths of fields, such as user_id=CustomerID,items.total=Sales [default: the same names]
+    /// The columns, JSON paths or expressions of fields, such as user_id=Buyer or 'amount=doc.Net + doc.Tax' [default: the same names]
     #[arg(long, value_name = "FIELD=COLUMN")]
     map: Vec<String>,
     /// Values for fields that are missing or empty, such as status=completed,user_id=guest
@@ -38,13 +41,69 @@ pub struct MappingOptions {
     times: TimeOptions,
 }
 
+impl MappingOptions {
+    /// Whether `--map` names this field.
+    pub fn maps(&self, field: &str) -> bool {
+        names(pairs("--map", &self.map), field)
+    }
+
+    /// Whether `--default` names this field.
+    pub fn has_default(&self, field: &str) -> bool {
+        names(pairs("--default", &self.default), field)
+    }
+
+    /// Whether `--omit` names this column.
+    pub fn omits(&self, column: &str) -> bool {
+        self.omit.iter().any(|omitted| omitted == column)
+    }
+
+    /// Adds values of `--map` and `--status`. The user's own status words stay in force.
+    pub fn add(&mut self, map: &[String], status: &[String]) {
+        self.map.extend_from_slice(map);
+        self.status.splice(..0, status.iter().cloned());
+    }
+}
+
+/// The names of the columns in the files. A JSON file has `None`.
+pub struct Headers {
+    /// Those in the file of the orders.
+    pub orders: Option<Vec<String>>,
+    /// Those in the file that has the items, which may be the same file.
+    pub items: Option<Vec<String>>,
+    /// Whether `--items` names a second file.
+    pub has_items_file: bool,
+}
+
+impl Headers {
+    /// The columns that a field can read.
+    fn of(&self, field: &str) -> Option<&[String]> {
+        if item_field(field).is_some() { self.items.as_deref() } else { self.orders.as_deref() }
+    }
+
+    /// Replaces each pattern such as `Billing *` by the columns that it matches.
+    pub fn expand(&self, names: &[String]) -> Vec<String> {
+        let columns = || self.orders.iter().chain(&self.items).flatten();
+        let matches = |name: &String| {
+            let prefix = name.strip_suffix('*').filter(|_| columns().all(|column| column != name));
+            let found: Vec<_> =
+                columns().filter(|column| prefix.is_some_and(|it| column.starts_with(it))).cloned().collect();
+            if found.is_empty() { vec![name.clone()] } else { found }
+        };
+        names.iter().flat_map(matches).collect()
+    }
+}
+
 /// Where a field gets its value.
-#[derive(Debug, Default)]
+#[derive(Default)]
 pub struct FieldOrigin {
     /// The column, or the path in a document.
     pub column: Option<String>,
-    /// Whether `--map` names the column.
+    /// The expression that computes the value instead.
+    pub expression: Option<Expression>,
+    /// Whether `--map` names the column or the expression.
     pub is_mapped: bool,
+    /// Whether the column matches a pattern such as `items.*=Lineitem *`.
+    pub is_matched: bool,
     /// The value of `--default`, as JSON.
     pub default: Option<String>,
 }
@@ -53,7 +112,6 @@ pub struct FieldOrigin {
 pub type Origins = BTreeMap<String, FieldOrigin>;
 
 /// The checked options.
-#[derive(Debug)]
 pub struct OrderMapping {
     /// The fields of an order.
     pub order: Origins,
@@ -67,43 +125,35 @@ pub struct OrderMapping {
     pub times: TimeOptions,
     /// Whether no option could change a valid order. Such an order is then stored byte for byte.
     pub keeps_valid_orders: bool,
+    /// Whether any field has an expression.
+    pub has_expressions: bool,
     statuses: BTreeMap<String, Status>,
 }
 
 impl OrderMapping {
     /// Checks the options.
-    pub fn new(options: MappingOptions) -> Result<OrderMapping, String> {
+    pub fn new(options: MappingOptions, headers: &Headers) -> Result<OrderMapping, String> {
         let MappingOptions { map, default, status, omit, round, times } = options;
         let mut mapping = OrderMapping {
             keeps_valid_orders: [&map, &default, &status, &omit].iter().all(|list| list.is_empty())
                 && times.time_format.is_none(),
             order: Origins::new(),
             item: Origins::new(),
-            omitted: omit,
+            omitted: headers.expand(&omit),
+            has_expressions: false,
             rounding: round,
             times,
             statuses: Status::ALL.into_iter().map(|status| (status.as_str().to_owned(), status)).collect(),
         };
 
-        let mut taken = mapping.omitted.clone();
-        for (field, column) in pairs("--map", &map)? {
-            let origin = mapping.origin(&field);
-            origin.is_mapped = true;
-            if origin.column.replace(column.clone()).is_some() {
-                return Err(format!("--map names {field} twice: remove one"));
-            }
-            if !TEXT_FIELDS.contains(&&*field) {
-                taken.push(column);
-            }
+        let (patterns, named): (Vec<_>, Vec<_>) = pairs("--map", &map)?
+            .into_iter()
+            .partition(|(field, column)| field.ends_with('*') && column.ends_with('*'));
+        mapping.add_named(named, headers)?;
+        if headers.has_items_file {
+            mapping.add_join(headers)?;
         }
-
-        // A field without an option reads the column of its own name, unless that column is taken or omitted.
-        for field in ORDER_FIELDS.into_iter().chain(ITEM_FIELDS) {
-            let origin = mapping.origin(field);
-            if !origin.is_mapped && !taken.iter().any(|column| column == field) {
-                origin.column = Some(field.to_owned());
-            }
-        }
+        mapping.add_matched(patterns, headers)?;
 
         for (word, name) in pairs("--status", &status)? {
             let status = Status::parse(&name).map_err(|error| format!("--status {word}={name}: {}", error.message))?;
@@ -124,36 +174,134 @@ impl OrderMapping {
         Ok(mapping)
     }
 
+    /// Adds the entries of `--map` that name one field, and the fields that need no entry.
+    fn add_named(&mut self, pairs: Vec<(String, String)>, headers: &Headers) -> Result<(), String> {
+        let is_in_items_file = |field: &str| headers.has_items_file && item_field(field).is_some();
+        let mut taken = Vec::new();
+        for (number, (field, text)) in pairs.into_iter().enumerate() {
+            let expression =
+                compile(&text, headers.of(&field), number).map_err(|why| format!("--map {field}: {why}"))?;
+            self.has_expressions |= expression.is_some();
+
+            let origin = self.origin(&field);
+            if origin.is_mapped {
+                return Err(format!("--map names {field} twice: remove one"));
+            }
+            let column = expression.is_none().then(|| text.clone());
+            *origin = FieldOrigin { column, expression, is_mapped: true, ..FieldOrigin::default() };
+            if !TEXT_FIELDS.contains(&&*field) {
+                taken.push((is_in_items_file(&field), text));
+            }
+        }
+
+        // A field without an option reads the column of its own name, unless that column is taken or omitted.
+        for field in ORDER_FIELDS.into_iter().chain(ITEM_FIELDS) {
+            let column = (is_in_items_file(field), field.to_owned());
+            let is_free = !taken.contains(&column) && !self.omitted.contains(&column.1);
+            let origin = self.origin(field);
+            if !origin.is_mapped && is_free {
+                origin.column = Some(column.1);
+            }
+        }
+        Ok(())
+    }
+
+    /// Chooses the column with the order id in the file of `--items`.
+    fn add_join(&mut self, headers: &Headers) -> Result<(), String> {
+        if self.order["items"].is_mapped {
+            return Err("--map items and --items both name the items: remove one".to_owned());
+        }
+
+        // A column `id` names the item itself.
+        let is_there = |name: &String| headers.items.as_ref().is_none_or(|columns| columns.contains(name));
+        let same =
+            self.order["order_id"].column.clone().filter(|name| !name.eq_ignore_ascii_case("id") && is_there(name));
+        let join = self.origin("items.order_id");
+        if !join.is_mapped {
+            join.column = Some(same.unwrap_or_else(|| "order_id".to_owned()));
+        }
+        Ok(())
+    }
+
+    /// Adds an own field for each unused column that matches a pattern. The longest pattern decides.
+    fn add_matched(&mut self, mut patterns: Vec<(String, String)>, headers: &Headers) -> Result<(), String> {
+        patterns.sort_by_key(|(_, columns)| std::cmp::Reverse(columns.len()));
+        for (fields, columns) in patterns {
+            let header = headers
+                .of(&fields)
+                .ok_or_else(|| format!("--map {fields}={columns} needs a CSV file: name each field"))?;
+            let is_of_item = item_field(&fields).is_some();
+            let prefix = item_field(&fields).unwrap_or(&fields).trim_end_matches('*');
+
+            for column in header {
+                let Some(rest) = column.strip_prefix(columns.trim_end_matches('*')) else { continue };
+                let groups = [(!is_of_item, &self.order), (is_of_item, &self.item)];
+                let mut origins = groups
+                    .iter()
+                    .filter(|(is_own, _)| *is_own || !headers.has_items_file)
+                    .flat_map(|(_, all)| all.values());
+                let is_used =
+                    origins.any(|origin| origin.column.as_ref().is_some_and(|used| used.eq_ignore_ascii_case(column)));
+                if is_used || rest.is_empty() || self.omitted.contains(column) {
+                    continue;
+                }
+
+                let (origins, reserved) =
+                    if is_of_item { (&mut self.item, "total") } else { (&mut self.order, "trace") };
+                let mut name = format!("{prefix}{rest}");
+                while name == reserved || origins.contains_key(&name) {
+                    name.insert_str(0, "source_");
+                }
+                origins.insert(
+                    name,
+                    FieldOrigin { column: Some(column.clone()), is_matched: true, ..FieldOrigin::default() },
+                );
+            }
+        }
+        Ok(())
+    }
+
     fn origin(&mut self, field: &str) -> &mut FieldOrigin {
-        let (origins, name) = match field.strip_prefix("items.").or_else(|| field.strip_prefix("item.")) {
+        let (origins, name) = match item_field(field) {
             Some(name) => (&mut self.item, name),
-            None if ITEM_FIELDS.contains(&field) => (&mut self.item, field),
             None => (&mut self.order, field),
         };
         origins.entry(name.to_owned()).or_default()
     }
 
-    /// Adds what the reader must know about the columns.
-    pub fn shape(&self, mut shape: Shape) -> Shape {
-        for (field, origin) in self.order.iter().chain(&self.item) {
-            if origin.is_mapped || field == "order_id" {
-                shape.mapped.extend(origin.column.clone());
+    /// Adds what the reader must know about a file that has these fields. `omitted` are its columns of `--omit`.
+    pub fn shape(mut shape: Shape, fields: &[&Origins], omitted: Vec<String>) -> Shape {
+        let mut used = Vec::new();
+        for (field, origin) in fields.iter().copied().flatten() {
+            let columns = origin.column.iter().chain(origin.expression.iter().flat_map(|it| &it.columns));
+            if origin.is_mapped || origin.is_matched || field == "order_id" {
+                shape.mapped.extend(columns.clone().cloned());
             }
             if TEXT_FIELDS.contains(&&**field) {
                 shape.optional_text.extend(origin.column.clone());
             }
+            used.extend(columns);
         }
 
         // A misspelled name would store the column that was to be left out.
-        shape.mapped.extend_from_slice(&self.omitted);
-        shape.optional_text.extend(self.omitted.iter().filter(|column| !self.uses(column)).cloned());
-        // A valid order may begin with an own field of this name.
-        shape.wrapper = (!self.keeps_valid_orders).then_some("orders");
+        shape.mapped.extend_from_slice(&omitted);
+        shape.optional_text.extend(omitted.into_iter().filter(|column| !used.contains(&column)));
         shape
     }
 
-    fn uses(&self, column: &str) -> bool {
-        self.order.values().chain(self.item.values()).any(|origin| origin.column.as_deref() == Some(column))
+    /// A note if the file seems to name currencies that the totals will not see.
+    pub fn currency_note(&self, headers: &Headers) -> Option<String> {
+        let currency = &self.order[CURRENCY_FIELD];
+        let mapped = self.order.iter().filter(|(field, _)| field.eq_ignore_ascii_case("currency"));
+        let mapped = mapped.filter_map(|(_, origin)| origin.column.as_ref());
+        let columns = headers.orders.iter().flatten().filter(|column| column.to_lowercase().contains("currency"));
+        let found: Vec<&String> = mapped.chain(columns).collect();
+
+        let is_named = currency.is_mapped || currency.default.is_some() || found.iter().any(|it| *it == CURRENCY_FIELD);
+        let column = found.first().filter(|_| !is_named)?;
+        Some(format!(
+            "{column} is only an own field; totals keep currencies apart with --map '{CURRENCY_FIELD}={column}'"
+        ))
     }
 
     /// The status that a word of the file means.
@@ -165,14 +313,45 @@ impl OrderMapping {
     }
 }
 
+/// The name of a field within an item; `None` for a field of the order.
+fn item_field(field: &str) -> Option<&str> {
+    let name = field.strip_prefix("items.").or_else(|| field.strip_prefix("item."));
+    name.or_else(|| ITEM_FIELDS.contains(&field).then_some(field))
+}
+
+fn names(pairs: Result<Vec<(String, String)>, String>, field: &str) -> bool {
+    let is_same = |name: &str| name == field || item_field(name).is_some_and(|name| Some(name) == item_field(field));
+    pairs.is_ok_and(|pairs| pairs.iter().any(|(name, _)| is_same(name)))
+}
+
+/// Compiles the value of `--map`; `None` if it names a column or a path.
+fn compile(text: &str, columns: Option<&[String]>, number: usize) -> Result<Option<Expression>, String> {
+    let is_name = columns.map_or(expression::is_path(text), |all| all.iter().any(|it| it.eq_ignore_ascii_case(text)));
+    if is_name || !expression::reads_doc(text) {
+        return Ok(None);
+    }
+
+    // The reader reports the other missing columns, with the whole header.
+    let expression = Expression::compile(text, number)?;
+    let columns = columns.unwrap_or_default();
+    for name in expression.columns.iter().filter(|name| !columns.contains(name)) {
+        if let Some(column) = columns.iter().find(|column| column.to_lowercase() == name.to_lowercase()) {
+            return Err(format!("the file has no column '{name}': write '{column}'"));
+        }
+    }
+    Ok(Some(expression))
+}
+
 fn status_word(word: &str) -> String {
     word.trim().to_lowercase().replace([' ', '-'], "_")
 }
 
 /// Splits lists such as `a=b,c=d`. A comma that no `=` follows belongs to the value.
-fn pairs(option: &str, lists: &[String]) -> Result<Vec<(String, String)>, String> {
+fn pairs<'a>(option: &str, lists: &'a [String]) -> Result<Vec<(String, String)>, String> {
+    let split =
+        |list: &'a String| if option == "--map" { expression::split_list(list) } else { list.split(',').collect() };
     let mut pairs: Vec<(String, String)> = Vec::new();
-    for (index, part) in lists.iter().flat_map(|list| list.split(',').enumerate()) {
+    for (index, part) in lists.iter().flat_map(|list| split(list).into_iter().enumerate()) {
         match (part.split_once('='), pairs.last_mut()) {
             (Some((name, value)), _) if !name.trim().is_empty() && !value.trim().is_empty() => {
                 pairs.push((name.trim().to_owned(), value.trim().to_owned()));

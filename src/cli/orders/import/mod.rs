@@ -1,32 +1,39 @@
 //! `trivet order import`: reads orders from a file, and imports them in groups, several groups at a time.
 //!
-//! The reader of `trivet import` turns the file into rows. `source` collects the rows of each order, and `convert`
-//! builds its document as `mapping` says, with `numbers` and `times` for single values. An import never changes an
-//! order, so a wrong guess would stay. A value with two meanings therefore rejects its order.
+//! `files` opens the files, and the reader of `trivet import` turns them into rows. `source` collects the rows of each
+//! order, and `convert` builds its document as `mapping` says, with `numbers`, `money` and `times` for single values,
+//! and `computed` for expressions. `shopify` supplies the mapping for the exports of that shop system.
+//!
+//! An import never changes an order, so a wrong guess would stay. A value with two meanings therefore rejects its order.
 
+mod computed;
 mod convert;
+mod expression;
+mod files;
 mod mapping;
+mod money;
 mod numbers;
 mod record;
 mod replay;
 mod report;
+mod shopify;
 mod source;
 #[cfg(test)]
 mod tests;
 mod times;
 
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use futures::{StreamExt, stream};
 use serde_json::json;
 use tokio::sync::mpsc;
 use trivet_base::runtime::{Clock, Task, spawn_blocking};
-use trivet_base::types::{Action, Operation, Template, Write};
+use trivet_base::types::{Action, Operation, Write};
 use trivet_client::orders::schema::{ORDER_KEYS, ORDERS};
 use trivet_client::orders::{CheckedImport, IMPORT_DOCUMENTS_MAX, Orders};
 
-use self::mapping::{MappingOptions, OrderMapping};
+use self::files::OpenedOrders;
+use self::mapping::MappingOptions;
 use self::report::ImportReport;
 use self::source::OrderSource;
 use crate::common::exit::{Ended, Stop};
@@ -35,7 +42,6 @@ use crate::common::limits::DryRun;
 use crate::common::{rights, text};
 use crate::import::options::FileOptions;
 use crate::import::repeats::SeenKeys;
-use crate::import::rows::{Format, LINE_FIELD, Rows, Shape};
 
 /// Number of groups that are imported at the same time, and that are read ahead.
 const GROUPS_AT_ONCE: usize = 4;
@@ -49,6 +55,7 @@ const SAMPLE_ORDERS: u64 = 3;
 /// The file is CSV with one line for each item, or JSON, and may be gzipped. An order needs order_id, user_id, status
 /// and created_ms, and may have business_key, amount and updated_ms. An item needs product_id and quantity, and may have
 /// price or items.total. In JSON, items is the list of an order's items. All other columns become own fields.
+/// The CSV export of Shopify needs no options; --dry-run prints its mapping.
 ///
 /// Orders that exist stay unchanged, so you can run the command again. An order that is invalid, or whose id or business
 /// key belongs to another order, is rejected whole: the command imports the others and exits with 1. An import takes
@@ -61,6 +68,8 @@ const SAMPLE_ORDERS: u64 = 3;
 #[command(after_help = "\
 Examples:
   trivet order import orders.jsonl.gz
+  trivet order import orders_export.csv --dry-run
+  trivet order import orders.csv --items items.csv --map 'user_id=lower(doc.email)'
   trivet order import sales.csv --map order_id=Invoice,user_id=Customer,created_ms=Date \\
     --map product_id=Article,quantity=Pieces,price=Price \\
     --default status=completed --time-zone Europe/London --dry-run
@@ -68,10 +77,16 @@ Examples:
 pub struct Import {
     /// File with the orders; '-' reads the standard input
     file: PathBuf,
+    /// Second file, with one line for each item and the id of its order
+    #[arg(long, value_name = "FILE")]
+    items: Option<PathBuf>,
+    /// JSON: the path of the list that holds the orders, such as payload.Orders
+    #[arg(long, value_name = "PATH")]
+    list: Option<String>,
     #[command(flatten)]
     mapping: MappingOptions,
     /// Bring back the orders and steps that a promotion has lost
-    #[arg(long, conflicts_with_all = ["map", "default", "status", "omit", "round", "TimeOptions", "FileOptions"])]
+    #[arg(long, conflicts_with_all = ["items", "list", "map", "default", "status", "omit", "round", "TimeOptions", "FileOptions"])]
     replay: bool,
     /// Check the whole file and show the first orders; write nothing
     #[arg(long)]
@@ -81,22 +96,6 @@ pub struct Import {
     all_errors: bool,
     #[command(flatten)]
     reading: FileOptions,
-}
-
-impl Import {
-    fn open(&self) -> Ended<OrderSource> {
-        let mapping = OrderMapping::new(self.mapping.clone()).map_err(Stop::usage)?;
-        // JSON is recognized under any file name.
-        let named = Format::from_file_name(&self.file).filter(|format| *format == Format::Jsonl);
-        let key = Template::parse(&format!("{{{LINE_FIELD}}}")).map_err(Stop::error)?;
-        let shape = mapping.shape(Shape { key: Some(key), may_be_empty: true, ..self.reading.shape(named) });
-        let verbatim = shape.text.clone();
-
-        let path = if self.file == Path::new("-") { Path::new("/dev/stdin") } else { &self.file };
-        let rows =
-            Rows::open(path, shape, Arc::default()).map_err(|error| Stop::error(error).about(self.file.display()))?;
-        Ok(OrderSource::new(rows, mapping, verbatim))
-    }
 }
 
 /// Consecutive orders of the file.
@@ -184,7 +183,11 @@ pub async fn run(args: Import, global: &Global) -> Ended {
     rights::require_writes(&client, &[ORDER_KEYS, ORDERS]).await?;
 
     let orders = &Orders::new(client);
-    let mut reader = GroupReader::start(args.open()?);
+    let OpenedOrders { source, recognized } = args.open()?;
+    if recognized.is_some() {
+        eprintln!("note: the file is a Shopify export; --dry-run prints its mapping");
+    }
+    let mut reader = GroupReader::start(source);
     let import = |mut group: OrderGroup| async move {
         group.reject_too_large(global).await;
         (orders.import_checked(&group.orders).await, group)
@@ -225,7 +228,13 @@ pub async fn run(args: Import, global: &Global) -> Ended {
 }
 
 async fn dry_run(args: &Import, global: &Global) -> Ended {
-    let mut reader = GroupReader::start(args.open()?);
+    let OpenedOrders { source, recognized } = args.open()?;
+    if let Some(arguments) = recognized.as_ref().filter(|_| !global.json()) {
+        say!("the file is a Shopify export, so the command adds these options; give them yourself to adapt them:");
+        say!("{}", for_shell(arguments));
+    }
+
+    let mut reader = GroupReader::start(source);
     let mut report = ImportReport::new(args.all_errors);
     // A real import finds repeats in the cluster. A dry run writes nothing, so it must find them itself.
     let mut ids = SeenKeys::default();
@@ -258,7 +267,11 @@ async fn dry_run(args: &Import, global: &Global) -> Ended {
     }
 
     if global.json() {
-        say!("{}", json!({"orders": report.written, "items": items, "rejected": report.rejected}));
+        let mut summary = json!({"orders": report.written, "items": items, "rejected": report.rejected});
+        if let Some(arguments) = recognized {
+            summary["mapping"] = arguments.into();
+        }
+        say!("{summary}");
     } else {
         for sample in &samples {
             say!("{}", text::show(sample));
@@ -267,4 +280,11 @@ async fn dry_run(args: &Import, global: &Global) -> Ended {
         say!("{orders} with {}; nothing written (--dry-run)", text::count(items, "item"));
     }
     report.exit()
+}
+
+/// Writes options with their values as the continued lines of a shell command.
+fn for_shell(arguments: &[String]) -> String {
+    let lines =
+        arguments.as_chunks().0.iter().map(|[option, value]| format!("  {option} '{}'", value.replace('\'', r"'\''")));
+    lines.collect::<Vec<_>>().join(" \\\n")
 }

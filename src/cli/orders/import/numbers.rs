@@ -1,7 +1,9 @@
 //! Reads the numbers of a file exactly: money, quantities, and numbers that serve as ids.
 
+use std::borrow::Cow;
 use std::fmt;
 
+use trivet_base::types::percent_encoded;
 use trivet_client::orders::{Amount, QUANTITY_MAX};
 
 /// Number of decimal places that [`ExactDecimal`] keeps.
@@ -45,6 +47,11 @@ impl ExactDecimal {
     /// -1, 0 or 1.
     pub fn sign(self) -> i64 {
         self.0.signum() as i64
+    }
+
+    /// The number with the other sign.
+    pub fn negated(self) -> ExactDecimal {
+        ExactDecimal(-self.0)
     }
 
     /// The sum; `None` if it is too large.
@@ -104,11 +111,11 @@ pub fn exact(text: &str) -> Result<ExactDecimal, String> {
     })
 }
 
-/// Reads a quantity, which is negative for a return.
+/// Reads a quantity, which is negative for a return, and 0 for a cancelled line.
 pub fn quantity(text: &str) -> Result<i64, String> {
     let number = exact(text)?;
-    if number.0 % ONE != 0 || !(1..=i64::from(QUANTITY_MAX)).contains(&number.truncated().abs()) {
-        return Err(format!("is not a quantity: write a whole number from 1 to {QUANTITY_MAX}, negative for a return"));
+    if number.0 % ONE != 0 || (number.0 / ONE).abs() > QUANTITY_MAX.into() {
+        return Err(format!("is not a quantity: write a whole number from 0 to {QUANTITY_MAX}, negative for a return"));
     }
     Ok(number.truncated())
 }
@@ -124,4 +131,19 @@ pub fn id(text: &str) -> Result<&str, String> {
         return Err("is a floating-point number that may have lost digits: export the ids as text".to_owned());
     }
     Ok(whole.unwrap_or(text))
+}
+
+/// The order id for the id in a file: `FV/2024/1` gives `FV-2024-1`. A valid order id stays as it is.
+pub fn order_id(id: &str) -> Cow<'_, str> {
+    let is_allowed = |sign: char| sign.is_ascii_graphic() && !matches!(sign, '/' | '{' | '}');
+    if id.chars().all(is_allowed) {
+        return id.into();
+    }
+
+    let replace = |sign: char| match sign {
+        _ if is_allowed(sign) => sign.to_string(),
+        _ if sign.is_ascii() => "-".to_owned(),
+        _ => percent_encoded(sign.to_string().as_bytes()),
+    };
+    id.chars().map(replace).collect()
 }

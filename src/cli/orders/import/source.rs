@@ -1,16 +1,16 @@
 //! Finds the orders of a file, and checks them.
 //!
 //! A file of whole JSON orders is read as a stream. Lines are first sorted by their order id, because the last line of
-//! the file may belong to the first order. If `--time-format` could confuse day and month, the orders also wait for the
+//! the file may belong to the first order. The lines of `--items` are sorted with them, which joins the two files.
+//! If `--time-format` could confuse day and month, the orders also wait for the
 //! end of the file, because only a day after the 12th shows that.
 
 use bytes::Bytes;
 use trivet_base::runtime::Clock;
 use trivet_client::orders::{CheckedImport, ITEMS_MAX};
 
-use super::convert::Converter;
-use super::mapping::OrderMapping;
-use super::record::FileRecord;
+use super::convert::{Converter, ItemPlace};
+use super::record::{FileRecord, Line};
 use crate::common::text;
 use crate::import::rows::{Format, Row, Rows};
 use crate::import::sorter::{SORT_BYTES_MAX, SortEntry, Sorter, describe_failure};
@@ -26,15 +26,18 @@ pub type Candidate = Result<(u64, CheckedImport), String>;
 /// The orders of a file.
 pub struct OrderSource {
     rows: Rows,
+    /// The file of `--items`.
+    items: Option<Rows>,
     converter: Converter,
+    /// Notes about the mapping.
+    notes: Vec<String>,
     clock: Clock,
 }
 
 impl OrderSource {
-    /// `verbatim` has the columns of `--text`.
-    pub fn new(rows: Rows, mapping: OrderMapping, verbatim: Vec<String>) -> OrderSource {
-        let converter = Converter::new(mapping, rows.format() == Format::Csv, verbatim);
-        OrderSource { rows, converter, clock: Clock::system() }
+    /// `items` are the rows of `--items`, and `notes` concern the mapping.
+    pub fn new(rows: Rows, items: Option<Rows>, converter: Converter, notes: Vec<String>) -> OrderSource {
+        OrderSource { rows, items, converter, notes, clock: Clock::system() }
     }
 
     /// Passes each order to `accept` until that returns false. Returns notes for the user.
@@ -43,7 +46,8 @@ impl OrderSource {
             Some(_) => self.read_after_all_times(accept)?,
             None => self.read_at_once(accept)?,
         }
-        Ok([self.rows.notes(), self.converter.into_notes()].concat())
+        let of_items = self.items.iter().flat_map(Rows::notes).map(|note| format!("--items: {note}")).collect();
+        Ok([self.notes, self.rows.notes(), of_items, self.converter.into_notes()].concat())
     }
 
     /// Holds the valid orders back until no time can contradict `--time-format` any more.
@@ -78,17 +82,24 @@ impl OrderSource {
     }
 
     fn read_at_once(&mut self, mut accept: impl FnMut(Candidate) -> bool) -> Result<(), String> {
+        if self.items.is_some() {
+            let lines = self.sort(None)?;
+            return self.read_sorted(lines, ItemPlace::OtherFile, accept).map_err(describe_failure);
+        }
+
         let is_csv = self.rows.format() == Format::Csv;
         let mut has_orders = false;
         let mut first_error = None;
         while let Some(row) = self.rows.next() {
             // The first order or item shows what the file consists of.
-            let is_item =
-                |row: &Row| FileRecord::parse(&row.value, row.line).is_ok_and(|record| self.converter.is_item(&record));
+            let is_item = |row: &Row| {
+                FileRecord::parse(&row.value, Line(row.line)).is_ok_and(|record| self.converter.is_item(&record))
+            };
             let are_items = !has_orders && row.as_ref().is_ok_and(is_item);
             if is_csv || are_items {
-                let lines = self.sort(first_error.map_or(row, Err))?;
-                self.read_sorted(lines, are_items, accept).map_err(describe_failure)?;
+                let lines = self.sort(Some(first_error.map_or(row, Err)))?;
+                let place = if are_items { ItemPlace::Lines } else { ItemPlace::List };
+                self.read_sorted(lines, place, accept).map_err(describe_failure)?;
                 break;
             }
 
@@ -109,56 +120,82 @@ impl OrderSource {
             return Ok(valid);
         }
 
-        let mut record = FileRecord::parse(&row.value, row.line)?;
-        if record.fields.len() == 1
-            && let Some(wrapped) = record.fields.get("order").copied()
-            && self.converter.order_id(&record).is_err()
-        {
-            record = FileRecord::parse(wrapped.as_bytes(), row.line)?;
-        }
-
-        let id = self.converter.order_id(&record)?;
-        let document = self.converter.order(&[record], false);
+        let mut record = self.unwrapped(&row)?;
+        let id = self.order_id(&mut record)?;
+        let document = self.converter.order(&mut [record], ItemPlace::List);
         document.and_then(|json| self.check(json.into(), row.line)).map_err(|why| about_order(&why, id.as_bytes()))
     }
 
-    /// Reads the rest of the file. An import never changes an order, so a line that was left out would stay missing.
-    fn sort(&mut self, first: Result<Row, String>) -> Result<Sorter, String> {
+    /// The record of a document, which may be wrapped in `{"order": …}`.
+    fn unwrapped<'a>(&self, row: &'a Row) -> Result<FileRecord<'a>, String> {
+        let mut record = FileRecord::parse(&row.value, Line(row.line))?;
+        if record.fields.len() == 1
+            && let Some(wrapped) = record.fields.get("order").copied()
+            && self.converter.order_id(&mut record).is_err()
+        {
+            return FileRecord::parse(wrapped.as_bytes(), record.line);
+        }
+        Ok(record)
+    }
+
+    /// The order id of a record. A document without one may only wrap the orders.
+    fn order_id(&self, record: &mut FileRecord<'_>) -> Result<String, String> {
+        self.converter.order_id(record).map_err(|why| {
+            let items = self.converter.mapping.order["items"].column.as_ref();
+            match record.largest_list().filter(|path| Some(path) != items && !record.line.is_of_items()) {
+                Some(path) => format!("{why}; if the orders are in the list {path}, give --list {path}"),
+                None => why,
+            }
+        })
+    }
+
+    /// Reads the rest of the files. An import never changes an order, so a line that was left out would stay missing.
+    fn sort(&mut self, mut first: Option<Result<Row, String>>) -> Result<Sorter, String> {
         let mut lines = Sorter::new(SORT_BYTES_MAX);
-        for row in std::iter::once(first).chain(std::iter::from_fn(|| self.rows.next())) {
-            let entry = row.and_then(|row| {
-                let id = self.converter.order_id(&FileRecord::parse(&row.value, row.line)?)?;
-                Ok(SortEntry { key: id.as_bytes().into(), line: row.line, value: row.value[..].into() })
-            });
-            let entry = entry
-                .map_err(|why| format!("{why}\nnothing was imported, because this line may belong to any order"))?;
-            lines.add(entry).map_err(describe_failure)?;
+        while let Some(row) = first.take().or_else(|| self.rows.next()) {
+            lines.add(self.sort_entry(row, Line)?).map_err(describe_failure)?;
+        }
+        while let Some(row) = self.items.as_mut().and_then(Rows::next) {
+            let row = row.map_err(|why| format!("--items: {why}"));
+            lines.add(self.sort_entry(row, Line::of_items)?).map_err(describe_failure)?;
         }
         Ok(lines)
+    }
+
+    fn sort_entry(&self, row: Result<Row, String>, in_file: fn(u64) -> Line) -> Result<SortEntry, String> {
+        let entry = row.and_then(|row| {
+            let line = in_file(row.line);
+            let id = self.order_id(&mut FileRecord::parse(&row.value, line)?)?;
+            Ok(SortEntry { key: id.as_bytes().into(), line: line.0, value: row.value[..].into() })
+        });
+        entry.map_err(|why| format!("{why}\nnothing was imported, because this line may belong to any order"))
     }
 
     fn read_sorted(
         &self,
         lines: Sorter,
-        are_items: bool,
+        place: ItemPlace,
         mut accept: impl FnMut(Candidate) -> bool,
     ) -> std::io::Result<()> {
         let mut sorted = lines.sorted()?;
         let mut next = sorted.next().transpose()?;
-        while let Some((id, line)) = next.as_ref().map(|first| (first.key.clone(), first.line)) {
+        while let Some((id, line)) = next.as_ref().map(|first| (first.key.clone(), Line(first.line))) {
             let mut kept = Vec::new();
             let mut count = 0;
             let mut bytes = 0;
+            // The order's own line is no item.
+            let others = usize::from(place == ItemPlace::OtherFile);
             while let Some(entry) = next.take_if(|entry| entry.key == id) {
                 count += 1;
                 bytes += entry.value.len();
                 // Count all lines for the error, but keep only those that a valid order can have.
-                if count <= ITEMS_MAX && bytes <= ORDER_BYTES_MAX {
+                if count <= ITEMS_MAX + others && bytes <= ORDER_BYTES_MAX {
                     kept.push(entry);
                 }
                 next = sorted.next().transpose()?;
             }
 
+            let count = count - others;
             let candidate = if count > ITEMS_MAX {
                 Err(format!("line {line}: the order has {count} items; at most {ITEMS_MAX} are allowed: split it"))
             } else if bytes > ORDER_BYTES_MAX {
@@ -166,7 +203,7 @@ impl OrderSource {
                     "line {line}: the lines of the order have {bytes} bytes: remove large columns from the file"
                 ))
             } else {
-                self.convert_lines(&kept, are_items)
+                self.convert_lines(&kept, place)
             };
             if !accept(candidate.map_err(|why| about_order(&why, &id))) {
                 break;
@@ -175,9 +212,9 @@ impl OrderSource {
         Ok(())
     }
 
-    fn convert_lines(&self, lines: &[SortEntry], are_items: bool) -> Candidate {
-        let records = lines.iter().map(|entry| FileRecord::parse(&entry.value, entry.line));
-        let document = self.converter.order(&records.collect::<Result<Vec<_>, _>>()?, are_items)?;
+    fn convert_lines(&self, lines: &[SortEntry], place: ItemPlace) -> Candidate {
+        let records = lines.iter().map(|entry| FileRecord::parse(&entry.value, Line(entry.line)));
+        let document = self.converter.order(&mut records.collect::<Result<Vec<_>, _>>()?, place)?;
         self.check(document.into(), lines[0].line)
     }
 

@@ -1,5 +1,7 @@
 //! Tests the way from a file and a command line to the documents of orders, without a cluster.
 
+mod exports;
+
 use std::collections::BTreeMap;
 
 use clap::Parser;
@@ -23,7 +25,7 @@ fn read(text: &str, options: &str) -> Result<Vec<Result<String, String>>, String
     let words = options.split_whitespace().map(|word| word.replace('~', " "));
     let command =
         Command::try_parse_from(["import".to_owned(), file.path().display().to_string()].into_iter().chain(words));
-    let source = command.map_err(|error| error.to_string())?.import.open().map_err(|stop| stop.message)?;
+    let source = command.map_err(|error| error.to_string())?.import.open().map_err(|stop| stop.message)?.source;
 
     let mut found = Vec::new();
     let notes = source.read(|candidate| {
@@ -66,7 +68,8 @@ fn an_order_import_converts_other_types_or_names_the_field() {
         ("1700000002000", "1700000002000000", "line 1: updated_ms: '1700000002000000' is not a time"),
         ("1700000003000", "1700000003", "at_ms in the trace"),
         ("9.90", "9.905", "line 1: amount: 9.905 has more than two decimal places: choose --round"),
-        ("9.90", "\"$9.90\"", "line 1: amount: '$9.90' is not a number"),
+        ("9.90", "\"$9.90\"", ORDER),
+        ("9.90", "\"9.90 kg\"", "line 1: amount: '9.90 kg' is not a number"),
         ("9.90", "\"9,900\"", "line 1: amount: '9,900' has a comma"),
         ("9.90", "1e999", "is not a number"),
         ("9.90", "1e13", "is too large"),
@@ -192,7 +195,7 @@ fn an_order_import_takes_nested_items_and_keeps_all_other_fields() {
     }
 }
 
-/// A generated line. Its total is in ten-thousandths, and a quantity of 0 makes it bad.
+/// A generated line. Its total is in ten-thousandths, and a quantity of 0 is written as a word, which is bad.
 struct Sale {
     order: i64,
     quantity: i64,
@@ -206,7 +209,7 @@ impl Sale {
             self.order.to_string(),
             format!("{}.0", self.order % 7),
             format!("p{}", self.total % 9),
-            format!("{sign}{}", self.quantity),
+            if self.quantity == 0 { "none".to_owned() } else { format!("{sign}{}", self.quantity) },
             format!("{sign}{}.{:04}", self.total / 10_000, self.total % 10_000),
         ]
     }
@@ -249,7 +252,7 @@ fn shuffled_lines_are_imported_as_the_orders_of_a_naive_model() {
         let write = |[o, u, p, q, t]: [String; 5]| match seed % 3 {
             0 => format!("\n{o},{u},{p},{q},{t}"),
             1 => format!("\r\n{o};{u};{p};{q};{t}").replace('.', ","),
-            _ => format!("\n{{\"o\":{o},\"u\":{u},\"p\":\"{p}\",\"q\":{q},\"t\":\"{t}\"}}"),
+            _ => format!("\n{{\"o\":{o},\"u\":{u},\"p\":\"{p}\",\"q\":\"{q}\",\"t\":\"{t}\"}}"),
         };
         let mut file = ["o,u,p,q,t", "o;u;p;q;t", ""][seed as usize % 3].to_owned();
         file.extend(sales.iter().map(Sale::cells).map(write));
