@@ -211,6 +211,7 @@ async fn a_restore_does_not_choose_between_a_promoted_cluster_and_its_unfenced_p
     east.run(&backup).ok();
     west.catch_up();
     west.kill_runner();
+    east.kill_runner();
 
     west.run("mirror promote --accept-loss").ok();
     west.run("put t price 2").ok();
