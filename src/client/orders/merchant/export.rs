@@ -5,7 +5,7 @@
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
-use trivet_base::types::{Answer, ReadLevel, Reason, Result, Row, ScanBounds, ScanRequest, Timestamp};
+use trivet_base::types::{Answer, ReadLevel, Result, Row, ScanBounds, ScanRequest, Timestamp};
 
 use super::index;
 use super::paging::OrderPage;
@@ -102,10 +102,13 @@ impl Orders {
 
         // In the lists of two statuses, an order that moves from one to the other could count twice.
         let has_one_list = selection.has_all_statuses() || selection.selected_statuses().len() == 1;
-        let has_view = selection.user_id.is_some() || has_one_list && self.has_index_for(selection);
-        if has_view && !selection.with_archived {
-            match self.count_on(selection, ScanProgress::new(Tally { snapshot: None, count: 0 })).await {
-                Err(error) if error.reason == Reason::UnknownTable => {}
+        let view_reader = match selection.user_id {
+            Some(_) => Some(self.clone()),
+            None => self.index_for(selection).filter(|_| has_one_list),
+        };
+        if let Some(reader) = view_reader.filter(|_| !selection.with_archived) {
+            match reader.count_on(selection, ScanProgress::new(Tally { snapshot: None, count: 0 })).await {
+                Err(error) if index::leaves_the_scan(&error) => {}
                 counted => return counted,
             }
         }

@@ -6,8 +6,9 @@
 //! One partition would put all new orders into one shard. So each list has [`PARTS`] partitions, which a reader merges.
 
 use std::ops::Range;
+use std::time::Duration;
 
-use trivet_base::types::{Lookup, ScanBounds};
+use trivet_base::types::{Error, Lookup, Reason, ScanBounds};
 
 use super::selection::Selection;
 use crate::orders::Orders;
@@ -20,6 +21,8 @@ const PARTS: u64 = 7;
 const TIME_OFFSET_MS: u64 = 1_000_000_000_000_000;
 /// The latest time that a position can have.
 const TIME_MS_MAX: u64 = 8 * TIME_OFFSET_MS;
+/// How long a read of the index may take. Then the call scans the table, as it does while the index is being built.
+const TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The views of the index, and their definitions.
 pub const INDEX_VIEWS: [(&str, &str); 2] = [
@@ -95,10 +98,19 @@ pub(super) fn lookups(selection: &Selection, range: &Range<String>) -> Vec<Vec<S
     (0..PARTS).map(|part| of_part(part.to_string())).collect()
 }
 
+/// Whether a scan of the table can still succeed after this error of a view.
+pub(super) fn leaves_the_scan(error: &Error) -> bool {
+    matches!(
+        error.reason,
+        Reason::UnknownTable | Reason::ViewBehind | Reason::DeadlineExceeded | Reason::PermissionDenied
+    )
+}
+
 impl Orders {
-    /// Whether the client knows of the view of the index for this selection.
-    pub(super) fn has_index_for(&self, selection: &Selection) -> bool {
-        self.client.locate(view_for(selection), b"").is_some()
+    /// A handle for reads of the index, if the client knows of its view for this selection.
+    pub(super) fn index_for(&self, selection: &Selection) -> Option<Orders> {
+        self.client.locate(view_for(selection), b"")?;
+        Some(self.within(self.timeout.map_or(TIMEOUT, |timeout| timeout.min(TIMEOUT))))
     }
 }
 

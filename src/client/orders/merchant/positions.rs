@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 use std::ops::Range;
+use std::time::Duration;
 
 use futures::future::try_join_all;
 use serde::Deserialize;
@@ -18,6 +19,8 @@ use crate::orders::schema::{ORDERS, ORDERS_BY_USER};
 const SCANNED_PAGES_MAX: usize = 256;
 /// The number of rows that a scan of the table asks for at once.
 const SCANNED_ROWS: usize = 1_000;
+/// The age that the index may have in a read at the level `any`.
+const ANY_AGE_MAX: Duration = Duration::from_secs(3_600);
 
 /// What a page needs to find.
 pub(super) struct Search<'a> {
@@ -113,16 +116,33 @@ impl Orders {
             return self.scan_nearest(ORDERS_BY_USER, |_| bounds.clone(), RowOrder::Time, search).await;
         }
 
-        if self.has_index_for(search.selection) {
-            match self.nearest_in_index(search).await {
-                Err(error) if error.reason == Reason::UnknownTable => {}
+        // At a snapshot, a view lacks what it had not applied by then.
+        let index = self.index_for(search.selection).filter(|_| !matches!(search.level, ReadLevel::AsOf(_)));
+        let mut index_error = None;
+        if let Some(index) = index {
+            match index.nearest_in_index(search).await {
+                Err(error) if index::leaves_the_scan(&error) => index_error = Some(error),
                 found => return found,
             }
         }
-        self.scan_nearest(ORDERS, |nearest| nearest.narrowed(search).in_table(""), RowOrder::Unsorted, search).await
+
+        let bounds = |nearest: &Nearest| nearest.narrowed(search).in_table("");
+        match (self.scan_nearest(ORDERS, bounds, RowOrder::Unsorted, search).await, index_error) {
+            // The table is too large for a scan, so the caller must wait for the index.
+            (Err(error), Some(of_index))
+                if error.reason == Reason::PreconditionFailed && of_index.reason != Reason::UnknownTable =>
+            {
+                Err(of_index)
+            }
+            (scanned, _) => scanned,
+        }
     }
 
     async fn nearest_in_index(&self, search: &Search<'_>) -> Result<Nearest> {
+        // A view that is being built would answer at the level `any`, without most of its rows.
+        let level = if search.level == ReadLevel::Any { ReadLevel::MaxAge(ANY_AGE_MAX) } else { search.level };
+        let search = &Search { level, range: search.range.clone(), ..*search };
+
         let mut reads = Vec::new();
         for lookups in index::lookups(search.selection, &search.range) {
             reads.push(self.nearest_in_partition(lookups, search));
