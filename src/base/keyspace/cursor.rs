@@ -244,10 +244,12 @@ mod tests {
     fn a_cursor_of_another_scan_is_refused() {
         let cursor = ScanCursor { next: layout().encode(b"ab") };
         let bytes = cursor.encode(&layout(), &prefix("a"), false);
+        assert_eq!(ScanCursor::decode(&bytes, &layout(), &prefix("a"), true), Ok(cursor), "the scan turns around");
+
         let other = Layout { table: TableId(4), ..layout() };
         let some = |text: &str| Some(Bytes::copy_from_slice(text.as_bytes()));
         for (layout, bounds, reverse) in [
-            (&layout(), prefix("a"), true),
+            (&layout(), prefix("ab"), true),
             (&layout(), prefix("ab"), false),
             (&layout(), ScanBounds::All, false),
             (&layout(), ScanBounds::Range(some("a"), None), false),

@@ -201,6 +201,25 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
     add(shop, "UserStats", archived, "read orders_by_user, read orders_archive_by_user");
     add(shop, "Transition", vec![], &format!("{both}, write orders"));
     add(shop, "UpdateOrder", vec![], &format!("{both}, write orders"));
+    let jobs = vec![orders::UpdateJob { queue: "r".into(), ..Default::default() }];
+    let with_job = with!(orders::UpdateOrderRequest { jobs: jobs });
+    add(shop, "UpdateOrder", with_job, &format!("{both}, write orders, read queue.r, write queue.r"));
+    add(shop, "GetOrder", with!(orders::GetOrderRequest { business_key: "k" }), &format!("{both}, read order_keys"));
+    add(shop, "ListOrders CountOrders ExportOrders", vec![], "read orders");
+    let selection = orders::OrderSelection { with_archived: true, ..Default::default() };
+    add(shop, "CountOrders ExportOrders", with!(orders::ExportOrdersRequest { selection: selection }), both);
+    let reads = format!("{both}, read order_keys");
+    add(shop, "EraseUser", with!(orders::EraseUserRequest { dry_run: true }), &reads);
+    add(
+        shop,
+        "EraseUser",
+        vec![],
+        &format!("{reads}, write orders, write order_keys, write orders_archive, schema orders"),
+    );
+    let names =
+        "orders order_keys orders_archive product_base product_spec product_price orders_by_user user_stats products";
+    let needs = Vec::from_iter(names.split(' ').map(|name| format!("see {name}"))).join(", ");
+    add(shop, "SetUp", with!(orders::SetUpRequest { dry_run: true }), &needs);
     add(shop, "GetSteps", vec![], "read orders");
     add(shop, "SetSteps", vec![], "read orders, write orders");
     add(shop, "GetOrder", with!(orders::GetOrderRequest { order_id: "o" }), both);

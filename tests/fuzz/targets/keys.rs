@@ -234,10 +234,8 @@ fn scans(layout: &Layout, choices: u8, one: &[u8], two: &[u8], rest: &[u8]) {
             Ok(decoded) => assert!((inside || at_an_end) && decoded == cursor),
             Err(error) => assert!(!inside && error.reason == Reason::InvalidCursor, "{error}"),
         }
-        assert!(
-            ScanCursor::decode(&bytes, layout, &bounds, !reverse).is_err(),
-            "a cursor must be refused for the other direction"
-        );
+        let decoded = |reverse| ScanCursor::decode(&bytes, layout, &bounds, reverse);
+        assert_eq!(decoded(true), decoded(false), "a cursor is the same position in both directions");
     }
 }
 

@@ -8,6 +8,7 @@ mod ids;
 mod importing;
 mod model;
 mod moving;
+mod own_process;
 mod reading;
 mod replaying;
 mod store;

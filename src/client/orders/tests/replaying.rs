@@ -10,6 +10,7 @@ use super::*;
 use crate::orders::schema::{CHECKOUT_TABLES, ORDER_KEYS, ORDERS, ORDERS_ARCHIVE};
 use crate::orders::{
     ArchiveParams, CheckoutJob, Expired, LostWrites, OwnFields, Replay, Replayed, SortedLosses, TimeoutHold, Update,
+    UpdateJob,
 };
 
 type Rows = BTreeMap<(&'static str, Bytes), Row>;
@@ -244,4 +245,41 @@ async fn a_timeout_that_the_old_primary_has_run_cancels_no_order() {
     assert_eq!([status(&unpaid), status(&late)], [Status::AwaitingPayment; 2]);
     assert_eq!(TimeoutHold::new(&new.orders).expect("a queue").unpaid().await, Ok(vec![late]));
     assert_eq!(new.counts()[0], 2);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_replay_repeats_what_steps_have_done_with_stock_timeouts_jobs_and_users() {
+    let ways: [&[&str]; 4] = [&["sent"], &["sent", "cancelled"], &["paid", "back"], &["paid", "refunding", "refunded"]];
+    for (way, is_checkout_lost) in ways.into_iter().flat_map(|way| [(way, false), (way, true)]) {
+        let old = Store::shop([9, 9, 9_000]).await;
+        old.orders.set_steps(&super::own_process::process()).await.expect("valid");
+        let early = if is_checkout_lost { None } else { buy(&old, "cart", &[("a", 2)]).await };
+        let mut promotion = Promotion::of(old).await;
+        let id =
+            if is_checkout_lost { buy(&promotion.old, "cart", &[("a", 2)]).await } else { early }.expect("in stock");
+        promotion.lose().await;
+
+        let first =
+            Update::new(&id, "first", "shop").for_user("ana").putting(UpdateJob::new("mails", "").named("hello"));
+        for update in [first].into_iter().chain(way.iter().map(|to| Update::new(&id, to, "shop").moving_to(to))) {
+            promotion.old.orders.update(&update).await.expect("allowed");
+            promotion.lose().await;
+        }
+
+        let losses = promotion.losses();
+        assert!(losses.unreplayed.is_empty() && losses.other_tables.is_empty(), "{way:?}: {:?}", losses.unreplayed);
+        let Promotion { old, new, .. } = &promotion;
+        assert!(matches!(
+            replay(new, &losses, false).await.expect("replayed")[..],
+            [Replayed::Created | Replayed::Updated]
+        ));
+        assert_eq!(replay(new, &losses, false).await.expect("replayed"), [Replayed::Present]);
+
+        let state = |store: &Store| {
+            let jobs =
+                store.direct(|tables| tables.keys("queue.mails")).into_iter().filter(|key| key.starts_with("job/"));
+            (store.counts(), store.direct(|tables| (tables.order(&id), tables.keys(ORDERS))), Vec::from_iter(jobs))
+        };
+        assert_eq!(state(new), state(old), "{way:?}, {is_checkout_lost}");
+    }
 }
