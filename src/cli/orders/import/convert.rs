@@ -3,18 +3,20 @@
 //! Stored amounts and quantities have no sign. So an order with a negative amount becomes a credit note. An item
 //! has at least one piece, so the lines with the quantity 0 go into an own field.
 
+mod values;
+
 use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 
 use serde_json::value::RawValue;
-use trivet_client::orders::{CREDIT_FIELD, CURRENCY_FIELD, PLAUSIBLE_TIMES_MS, Status};
+use trivet_client::orders::{CREDIT_FIELD, CURRENCY_FIELD, Status};
 
 use super::mapping::{OrderMapping, Origins, REFUNDED_FIELD};
-use super::money::{self, SeenSigns, WrittenMoney};
+use super::money::{self, SeenSigns};
 use super::numbers::{self, ExactDecimal};
-use super::record::{FileRecord, Line, Value, without_formula};
+use super::record::{FileRecord, Line, Value};
 use crate::common::text;
-use crate::import::cell::{Cell, DecimalMark, Mark};
+use crate::import::cell::Mark;
 
 /// A till stamps each line with its own time. Lines that are further apart belong to two orders with one id.
 const LINES_APART_MAX_MS: u64 = 3_600_000;
@@ -353,73 +355,6 @@ impl Converter {
         Ok(Some(*first_ms))
     }
 
-    fn time_ms(&self, value: Value<'_>) -> Result<u64, String> {
-        // A JSON field whose name states the unit may hold a placeholder, such as 1.
-        let placeholder = value.json.parse().ok().filter(|ms| *ms < PLAUSIBLE_TIMES_MS.start);
-        let placeholder =
-            placeholder.filter(|_| value.column == Some(value.field) && self.mapping.times.time_format.is_none());
-
-        let on_repeat =
-            || self.remark("a time occurs twice, because the clocks went back; the earlier one counts".to_owned());
-        let time = value.read(|text| self.mapping.times.read_ms(text, on_repeat));
-        if time.is_err()
-            && let Ok(Some(format)) = value.read(|text| Ok(self.mapping.times.corrected_format(text)))
-        {
-            self.wrong_format.get_or_init(|| {
-                let why = value.error(&format!(
-                    "has day and month in the other order: give --time-format '{format}', or correct it"
-                ));
-                format!("{why}\nnothing was imported, because the other times may be misread")
-            });
-        }
-        time.or_else(|why| placeholder.ok_or(why))
-    }
-
-    /// Reads an amount, which may have a currency sign.
-    pub(super) fn money(&self, value: Value<'_>) -> Result<ExactDecimal, String> {
-        self.number(value, numbers::exact).or_else(|why| {
-            let text = value.text().unwrap_or_default();
-            let written = WrittenMoney::parse(without_formula(&text)).ok_or(why)?;
-            self.signs.add(written.sign, || format!("{}: {}", value.place(), value.shown()));
-            written.number(self.notation.decimal).map_err(|why| value.error(&why))
-        })
-    }
-
-    /// Reads a number. The reader has not applied the file's decimal mark to a cell that has stayed a text.
-    fn number<T>(&self, value: Value<'_>, parse: fn(&str) -> Result<T, String>) -> Result<T, String> {
-        let is_text_cell = self.is_csv(value.line) && !value.is_default() && value.is_text();
-        value.read(|text| {
-            let number = parse(text)?;
-            if is_text_cell && Cell::read(text, DecimalMark::Unknown).is_err() {
-                return Err("is a text whose point may separate thousands: remove the column from --text".to_owned());
-            }
-            Ok(number)
-        })
-    }
-
-    fn id(&self, value: Value<'_>) -> Result<String, String> {
-        let is_kept = |column: &str| self.notation.verbatim.iter().any(|name| name == column);
-        let is_verbatim = match (value.column, value.expression) {
-            _ if !self.is_csv(value.line) => value.is_text(),
-            _ if value.json.starts_with(r#""=\""#) => true,
-            (Some(column), _) => is_kept(column),
-            (_, Some(expression)) => value.is_text() && expression.columns.iter().all(|column| is_kept(column)),
-            _ => true,
-        };
-        if is_verbatim {
-            return value.read(|text| Ok(text.to_owned()));
-        }
-
-        let id = value.read(|text| numbers::id(text.trim()).map(str::to_owned))?;
-        if id.contains(['.', ',']) && id.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'.' | b',')) {
-            self.formatted_ids
-                .borrow_mut()
-                .entry(value.field.to_owned())
-                .or_insert_with(|| value.error("looks like a formatted number; such ids keep their points and commas"));
-        }
-        Ok(id)
-    }
-
     /// Adds the own fields that options name.
     fn add_mapped(&self, object: &mut JsonObject, part: MappedRecords<'_>, except: &[&str]) -> Result<(), String> {
         for field in part.origins.keys().filter(|field| !except.contains(&field.as_str())) {
@@ -436,20 +371,6 @@ impl Converter {
             }
         }
         Ok(())
-    }
-
-    fn refund(&self, value: Value<'_>) -> Result<impl ToString, String> {
-        self.money(value)?.amount(self.mapping.rounding).map_err(|why| value.error(&why))
-    }
-
-    /// The JSON of a value, without the `="…"` or the apostrophe that makes a spreadsheet keep leading zeros.
-    pub(super) fn without_text_marker(&self, value: Value<'_>) -> String {
-        let Some(text) = value.text().filter(|_| value.is_text() && self.is_csv(value.line)) else {
-            return value.json.to_owned();
-        };
-        let is_code =
-            |rest: &&str| rest.contains(|sign: char| sign.is_ascii_digit()) && !rest.contains(char::is_alphabetic);
-        serde_json::Value::from(text.strip_prefix('\'').filter(is_code).unwrap_or(without_formula(&text))).to_string()
     }
 
     /// Adds the columns that no field uses. A name that is taken gets a prefix.

@@ -22,7 +22,8 @@ const TEXT_FIELDS: [&str; 7] =
 /// How the rows of a file become orders.
 #[derive(Clone, Debug, clap::Args)]
 pub struct MappingOptions {
-    /// The columns, JSON paths or expressions of fields, such as user_id=Buyer or 'amount=doc.Net + doc.Tax' [default: the same names]
+    /// The columns, JSON paths or expressions of fields, such as user_id=Buyer or 'amount=doc.Net + doc.Tax'
+    /// [default: the same names]
     #[arg(long, value_name = "FIELD=COLUMN")]
     map: Vec<String>,
     /// Values for fields that are missing or empty, such as status=completed,user_id=guest

@@ -4,7 +4,8 @@
 //! order, and `convert` builds its document as `mapping` says, with `numbers`, `money` and `times` for single values,
 //! and `computed` for expressions. `shopify` supplies the mapping for the exports of that shop system.
 //!
-//! An import never changes an order, so a wrong guess would stay. A value with two meanings therefore rejects its order.
+//! An import never changes an order, so a wrong guess would stay. A value with two meanings therefore rejects its
+//! order.
 
 mod computed;
 mod convert;

@@ -12,7 +12,7 @@ const STATUS_WORDS: [&str; 3] = [
     "partially_refunded=paid,voided=cancelled",
 ];
 /// Columns whose digits are no numbers.
-const TEXT_COLUMNS: [&str; 9] = [
+const TEXT_COLUMNS: [&str; 10] = [
     "Lineitem sku",
     "Lineitem name",
     "Phone",
@@ -22,6 +22,7 @@ const TEXT_COLUMNS: [&str; 9] = [
     "Discount Code",
     "Notes",
     "Tags",
+    "Source",
 ];
 
 /// The header of a Shopify export.
