@@ -5,6 +5,7 @@
 //! These backups stay, with all that they continue:
 //! - those taken within the time to keep, and the newest one;
 //! - the newest one of each table that the cluster still has, because a run with `--table` does not replace it;
+//! - the newest one of a promoted cluster, because a later one of its old primary does not replace it;
 //! - those in folders that a user has renamed.
 
 use std::collections::BTreeSet;
@@ -57,6 +58,7 @@ pub fn obsolete<'a>(backups: &'a Backups, tables: &[String], keep: Duration, now
     let newest_of = |table: &String| backups.iter().rfind(|backup| backup.table(table).is_some());
     let mut kept: Vec<&Backup> =
         backups.iter().filter(stays).chain(backups.newest()).chain(tables.iter().filter_map(newest_of)).collect();
+    kept.extend(backups.of_successor());
 
     // A backup without a readable manifest may be repaired, and can then need any earlier one.
     let needed = needed_by(backups, kept.iter().copied());

@@ -110,6 +110,11 @@ impl Backups {
         self.all.last()
     }
 
+    /// The newest backup of a promoted cluster, if its old primary has taken [the newest one](Backups::newest).
+    pub(crate) fn of_successor(&self) -> Option<&Backup> {
+        order::of_successor(&self.all)
+    }
+
     /// The readable backup in this folder.
     pub fn named(&self, name: &str) -> Option<&Backup> {
         self.index.get(name).map(|at| &self.all[*at])

@@ -52,6 +52,9 @@ pub struct Manifest {
     /// For a former mirror: the version from which its history is its own, as text.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub history_from: Option<String>,
+    /// For a primary: the id of its mirror.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mirrored_by: Option<String>,
     /// The tables whose links had not copied all rows.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub incomplete: Vec<String>,

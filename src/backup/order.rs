@@ -56,16 +56,14 @@ fn move_lagging_mirrors(all: &mut [Backup]) {
     }
 }
 
-/// The newest backup of a cluster that has taken over from the cluster of the last one. An old primary cannot know of a
-/// promotion until it is fenced, so its later backups may lack all writes since.
-pub fn of_successor<'a>(all: &[&'a Backup]) -> Option<&'a Backup> {
+/// The newest backup of the last one's mirror, if that has taken over. An old primary cannot know of a promotion until it
+/// is fenced, so its later backups may lack all writes since.
+pub fn of_successor(all: &[Backup]) -> Option<&Backup> {
     let own_since = |backup: &Backup| time::parse_version(backup.manifest.history_from.as_deref()?).ok();
-    let (last, earlier) = all.split_last().filter(|(last, _)| !last.manifest.of_mirror)?;
-
-    // A cluster that appears only after the takeover is a new one, such as the target of a restore.
-    let first = earlier.iter().position(|backup| backup.manifest.cluster == last.manifest.cluster)?;
-    let other = earlier[first..].iter().rfind(|backup| backup.manifest.cluster != last.manifest.cluster)?;
-    (own_since(other) > own_since(last)).then_some(*other)
+    let last = all.last()?;
+    let mirror = last.manifest.mirrored_by.as_ref()?;
+    let of_mirror = all.iter().rfind(|backup| backup.manifest.cluster == *mirror)?;
+    (own_since(of_mirror) > own_since(last)).then_some(of_mirror)
 }
 
 /// The order by version. Folders of the same version differ by a number, which grows in length.

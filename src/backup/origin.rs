@@ -6,8 +6,8 @@
 use std::time::Duration;
 
 use trivet_base::types::{
-    Error, Level, LinkState, MirrorCut, MirrorReport, MirrorSchema, MirrorState, Reason, Timestamp, is_mirrored,
-    show_duration_ms,
+    ClusterId, Error, Level, LinkState, MirrorCut, MirrorReport, MirrorSchema, MirrorState, Reason, Timestamp,
+    is_mirrored, show_duration_ms,
 };
 use trivet_client::Client;
 use trivet_wire::admin::TableDetails;
@@ -40,6 +40,8 @@ pub struct BackupMoment {
     pub mirror_since_ms: Option<u64>,
     /// For a former mirror: the version from which its history is its own.
     pub history_from: Option<Timestamp>,
+    /// For a primary: its mirror.
+    pub mirrored_by: Option<ClusterId>,
     /// For a mirror: whether a table had another name at the cut. A round renames tables before it stores its cut.
     pub has_other_names: bool,
     /// The tables whose links have not copied all rows.
@@ -126,6 +128,7 @@ impl<'a> BackupOrigin<'a> {
             moment.notes.extend(lag_note(&report, primary_ms));
         } else {
             moment.history_from = schema.as_ref().and_then(own_history_from);
+            moment.mirrored_by = schema.and_then(|schema| schema.row?.peer);
         }
         Ok(moment)
     }

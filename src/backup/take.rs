@@ -418,7 +418,7 @@ impl BackupCommand<'_> {
 
         // The check of the chains can take minutes, so the tables may be others by now.
         *selection = self.select().await?;
-        let BackupMoment { version, primary_ms, mirror_since_ms, history_from, incomplete, .. } =
+        let BackupMoment { version, primary_ms, mirror_since_ms, history_from, mirrored_by, incomplete, .. } =
             self.choose_moment(selection).await?;
 
         let mut localities = self.client.admin().declared_localities().await?;
@@ -456,6 +456,7 @@ impl BackupCommand<'_> {
             of_mirror: primary_ms.is_some(),
             mirror_since_ms,
             history_from: history_from.map(|version| version.to_string()),
+            mirrored_by: mirrored_by.map(|cluster| cluster.to_string()),
             incomplete,
             sequence: backups.next_sequence(),
             follows: backups.unnumbered(),

@@ -15,7 +15,7 @@ use crate::error::{BackupError, Cause, Result};
 use crate::listing::{Backups, none_in};
 use crate::manifest::{Backup, TableEntry, TableSettings, ViewEntry};
 use crate::place::Place;
-use crate::{order, time};
+use crate::time;
 
 /// The tables and views at a moment.
 pub struct StateAtMoment<'a> {
@@ -70,8 +70,7 @@ pub fn time_of(backup: &Backup) -> String {
 
 /// Refuses to choose between the backups of a promoted cluster and the later ones of its old primary.
 pub fn check_one_primary(backups: &Backups) -> Result<()> {
-    let all: Vec<&Backup> = backups.iter().collect();
-    let Some((promoted, last)) = order::of_successor(&all).zip(all.last()) else { return Ok(()) };
+    let Some((promoted, last)) = backups.of_successor().zip(backups.newest()) else { return Ok(()) };
 
     let message = format!(
         "the last backup is of cluster {}, but the promoted cluster {} has taken over from it: add --as-of {} for the \

@@ -60,7 +60,7 @@ fn remove_roles(place: &Path) {
         let path = folder.expect("a folder").path().join("manifest.json");
         let Ok(content) = std::fs::read(&path) else { continue };
         let mut manifest: serde_json::Map<String, Value> = serde_json::from_slice(&content).expect("JSON");
-        let removed = ["of_mirror", "mirror_since_ms", "history_from", "checksum"];
+        let removed = ["of_mirror", "mirror_since_ms", "history_from", "mirrored_by", "checksum"];
         manifest.retain(|field, _| !removed.contains(&field.as_str()));
         manifest["trivet"] = "0.4.0".into();
 

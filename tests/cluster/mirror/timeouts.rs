@@ -208,7 +208,6 @@ async fn a_restore_does_not_choose_between_a_promoted_cluster_and_its_unfenced_p
     let place = east.cluster.root().join("place").display().to_string();
     let backup = format!("backup {place} --table t");
     east.run("put t price 1").ok();
-    east.run(&backup).ok();
     west.catch_up();
     west.kill_runner();
     east.kill_runner();
@@ -216,7 +215,7 @@ async fn a_restore_does_not_choose_between_a_promoted_cluster_and_its_unfenced_p
     west.run("mirror promote --accept-loss").ok();
     west.run("put t price 2").ok();
     west.run(&backup).ok();
-    east.run(&backup).ok();
+    east.run(&format!("{backup} --keep 1ms")).ok();
 
     let restore = format!("restore {place} --table t=copy");
     let refused = west.run(&restore);
