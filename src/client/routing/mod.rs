@@ -3,7 +3,7 @@
 //! `core` runs the loop of attempts, with these parts:
 //!
 //! - `map` knows the nodes, tables and shards, and `topologies` keeps it current. `pool` has the connections.
-//! - `target` finds the shard of an attempt, `replicas` selects its node, and `retry` decides what follows a failure.
+//! - `replicas` selects the node for an attempt, and `retry` decides what follows a failed one.
 //! - `endpoints` carries the calls of a client that cannot reach the nodes at their own addresses.
 //! - `known_rules` holds the rules of operators, which can change the class of a call.
 //! - `window` limits the unary calls in progress.
@@ -19,6 +19,5 @@ pub mod pool;
 pub mod replicas;
 pub mod retry;
 mod service_calls;
-mod target;
 pub mod topologies;
 pub mod window;

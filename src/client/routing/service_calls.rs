@@ -10,10 +10,10 @@ use trivet_base::types::{Answer, Error, ReadLevel, Reason, Result};
 use trivet_wire::Channel;
 
 use crate::channel::unary::UnaryReply;
+use crate::routing::core::AttemptTarget;
 use crate::routing::map::Anchor;
 use crate::routing::replicas::Requirements;
 use crate::routing::retry::RetryState;
-use crate::routing::target::AttemptTarget;
 use crate::{Client, ReadFrom};
 
 /// A leader that answers no call for this long is probed.
