@@ -246,16 +246,24 @@ async fn a_merchant_finds_counts_and_changes_orders_without_the_raw_tables() {
     run(&cluster, "order archive --older-than 0s").ok();
     assert_eq!(totals(" --with-archived"), expected);
     assert_eq!(run(&cluster, "order export --with-archived").ok().lines().count(), 2);
+
+    // The index follows its table, and not the name.
+    run(&cluster, "order setup --index").ok();
+    await_views(&cluster).await;
+    run(&cluster, "table rename orders former_orders").ok();
+    cluster.create_hash_table("orders", 1).await;
+    assert_eq!(connect(&cluster).await.count(&Selection::all()).await.expect("counted").body, 0);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_interrupted_erasure_continues_and_leaves_only_what_the_books_need() {
     let cluster = Cluster::relaxed(1).await;
-    run(&cluster, "order setup --checkout --shards 5").ok();
+    run(&cluster, "order setup --checkout --shards 8").ok();
     run(&cluster, "incr product_stock tea 5").ok();
     run(&cluster, "incr user_balances secret-guest 500").ok();
 
-    let items = r#"--item tea --item-fields {"engraving":"secret"} --item post --item-fields {} --no-stock post"#;
+    let items =
+        r#"--item tea --item-fields {"engraving":"secret","total":4.125} --item post --item-fields {} --no-stock post"#;
     let checkout = format!("checkout --user secret-guest --key g --amount 5 --debit 5 --currency EUR {items}");
     let unpaid = place(&cluster, &checkout);
     run(&cluster, &format!("order update {unpaid} --user secret-ana --who secret-ana --note secret")).ok();
@@ -273,19 +281,24 @@ async fn an_interrupted_erasure_continues_and_leaves_only_what_the_books_need() 
     };
     let before = rows();
     let dry_run = run(&cluster, "order erase --user secret-ana --dry-run -o json").json();
-    assert_eq!(json!([dry_run["order_ids"], dry_run["open"]]), json!([[unpaid, archived], 1]));
+    assert_eq!(json!([dry_run["order_ids"], dry_run["open"]]), json!([[unpaid, moved, archived], 2]));
     assert_eq!(run(&cluster, "order erase --user secret-ana").code, 2);
     assert_eq!(rows(), before);
 
     let orders = connect(&cluster).await;
+    run(&cluster, "table create orders.replaced-1 --hash").ok();
+    assert!(run(&cluster, "order erase --user secret-ana --yes").said().contains("drop orders.replaced-1"));
+    run(&cluster, "table drop orders.replaced-1 --yes").ok();
+
     let part = orders.erase_part(&EraseParams::of("secret-ana")).await.expect("begun").body;
-    assert_eq!(part.order_ids.len(), 2);
+    assert!(part.page_token.is_some() && rows().concat().contains("secret"), "{part:?}");
     run(&cluster, "order erase --user secret-ana --yes").ok();
     assert!(!rows().concat().contains("secret"), "{:#?}", rows());
 
     let get = async |id: &str| orders.get(id, ReadLevel::Linearizable).await.expect("found").body;
     let Found { order, archived: is_archived, .. } = get(&archived).await;
-    assert!(is_archived && order.is_erased() && Some(&order.user_id) == part.new_user_id.as_ref(), "{order:?}");
+    assert!(is_archived && order.is_erased(), "{order:?}");
+    assert_eq!(get(&unpaid).await.order.fields.of_item(0).to_string(), r#"{"total":4.125}"#);
     assert_eq!([order.amount.to_string(), order.own_fields().to_string()], ["7.00", r#"{"currency":"USD"}"#]);
     assert_eq!(get(&other).await.order.fields.get("mail"), Some(r#""ben""#));
     assert!(!get(&moved).await.order.is_erased());

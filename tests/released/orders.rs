@@ -129,5 +129,9 @@ async fn moves_the_orders_of_a_merchant(release: &str) {
     assert_eq!(content(), before);
 
     new(&format!("order transition {id} refunded"));
+    let refused = new("order checkout --user ben --key r --amount 5 --item tea");
+    let refused = refused["order"]["order_id"].as_str().expect("an id");
+    new(&format!("order update {refused} --to sent"));
+    old(&format!("order transition {refused} cancelled"));
     assert_eq!(old("get product_stock tea").trim(), "1");
 }

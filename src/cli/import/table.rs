@@ -76,6 +76,7 @@ impl CsvRows {
                 // of spaces.
                 Ok(true)
                     if self.record.iter().all(str::is_empty) || (shape.key.is_some() && is_blank(&self.record)) => {}
+                Ok(true) if self.is_footer() => return None,
                 Ok(true) => {
                     let line = self.reader.get_ref().line();
                     let row = self.row(shape, line).map_err(|error| format!("line {line}: {error}"));
@@ -83,6 +84,11 @@ impl CsvRows {
                 }
             }
         }
+    }
+
+    /// Whether the current record begins the closing lines of one of eBay's reports. It is too short to be a row.
+    fn is_footer(&self) -> bool {
+        self.record.len() < self.header.columns.len() && self.record.get(1) == Some("record(s) downloaded")
     }
 
     fn row(&mut self, shape: &Shape, line: u64) -> Result<Row, String> {

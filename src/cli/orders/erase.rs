@@ -60,7 +60,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     match new_user_id {
         _ if args.dry_run => say!("would erase the user from {orders}; nothing changed (--dry-run)"),
         Some(new_user_id) => say!("erased the user from {orders}; the new user id is {new_user_id}"),
-        None => say!("the user has no orders"),
+        None => say!("the user has no orders; if you expected some, check the id and its letter case"),
     }
     Ok(Exit::Ok)
 }

@@ -137,6 +137,11 @@ pub async fn stats(args: Stats, global: &Global) -> Ended {
         connect_for_view(global, &args.freshness, &[USER_STATS]).await?.totals(user, level).await?
     };
 
+    if answer.body.may_mix_currencies {
+        eprintln!(
+            "warning: if orders name currencies, the sums add them all: keeping them apart needs read on {ORDERS_BY_USER}"
+        );
+    }
     if global.json() {
         say!("{}", render::stats_json(&answer));
     } else {

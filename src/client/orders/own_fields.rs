@@ -38,6 +38,8 @@ pub(super) const SERVICE_FIELDS: [&str; 7] =
     [CREDIT_FIELD, REFUNDED_FIELD, STEPS_FIELD, CHANGES_FIELD, CURRENCY_FIELD, STOCK_FIELD, ERASED_FIELD];
 /// The field of an item that has no stock. Its value is `true`.
 pub(super) const NO_STOCK_FIELD: &str = "trivet_no_stock";
+/// The own fields in which an import keeps the amounts of an item.
+const ITEM_AMOUNTS: [&str; 2] = ["total", "exact_price"];
 
 /// The own fields of an order, sorted by name. Each value is a JSON text.
 ///
@@ -161,7 +163,8 @@ impl OwnFields {
         self.named
             .retain(|name, json| SERVICE_FIELDS.contains(&name.as_str()) || name == "currency" && is_currency(json));
         self.items.retain(|_, fields| {
-            fields.named.retain(|name, _| name == NO_STOCK_FIELD);
+            let is_amount = |name: &str, json: &str| ITEM_AMOUNTS.contains(&name) && json.parse::<f64>().is_ok();
+            fields.named.retain(|name, json| name == NO_STOCK_FIELD || is_amount(name, json));
             !fields.is_empty()
         });
     }

@@ -24,7 +24,7 @@ use super::lost_writes::{LostJob, LostOrder};
 use super::own_fields::SERVICE_FIELDS;
 use super::read::Found;
 use super::schema::{ORDER_KEYS, ORDERS, TIMEOUTS_TABLE};
-use super::stock::{StockEffect, StockState};
+use super::stock::StockEffect;
 use super::{Change, Orders, Status, checkout_hint, keys};
 use crate::queue::{self, DELAY_MAX, NewJob, Queue, State};
 
@@ -126,8 +126,10 @@ impl<'a> Replay<'a> {
         if let Some(taken) = taken {
             transaction.operations.splice(..0, taken.taking());
 
-            if *status == Status::AwaitingPayment && lost.order.stock() != Some(StockState::Kept) {
+            if *status == Status::AwaitingPayment {
                 transaction = transaction.then(ORDERS, keys::taken(id), put(document::encode(&taken)?));
+            }
+            if *status == Status::AwaitingPayment && lost.order.stock().is_none() {
                 let timeout =
                     timeout_job(id, lost.timeout_ms.map_or(PAY_WITHIN_DEFAULT, |due_ms| until(due_ms, now_ms)));
                 let rows = queue::putting_held(timeout, now_ms)?;

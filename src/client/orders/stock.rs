@@ -1,10 +1,9 @@
 //! Decides what a change of an order does with the stock of its checkout.
 //!
-//! While an order can expire, the row `taken` decides (see `returns`). A named step can end that time early, or return the
-//! pieces after the payment. The order then records the state of its stock itself. The write that sets this state also
-//! changes the stock, and requires that the order is unchanged. So it takes effect once.
-//!
-//! Without the row `taken`, the reservation of the business key says what the checkout has taken.
+//! While an order is unpaid, the row `taken` decides (see `returns`). So a released client that cancels the order also
+//! returns its stock. A named step can end the timeout, or return the pieces after the payment. The order records that
+//! itself. The write that records a return also changes the stock, and requires that the order is unchanged. So it takes
+//! effect once. The reservation of the business key then says what the checkout has taken.
 
 use serde::{Deserialize, Serialize};
 use trivet_base::types::{Action, ReadLevel, Result, Transaction};
@@ -13,7 +12,7 @@ use super::create::Reservation;
 use super::document::{self, Order};
 use super::own_fields::STOCK_FIELD;
 use super::returns::{self, TakenStock};
-use super::schema::{ORDER_KEYS, ORDERS};
+use super::schema::{ORDER_KEYS, ORDERS, TIMEOUTS};
 use super::steps::StepRule;
 use super::{Orders, Status, keys};
 
@@ -35,7 +34,7 @@ pub(super) enum StockEffect {
     Keep,
     /// Returns what the row `taken` lists.
     Cancel,
-    /// Returns the pieces that the reservation lists, and for a cancelled order also the debit.
+    /// Returns the pieces that the reservation lists.
     Return,
 }
 
@@ -49,9 +48,9 @@ impl StockEffect {
             return StockEffect::Nothing;
         }
 
-        match (after.status, after.stock()) {
-            (Status::Cancelled, None) => StockEffect::Cancel,
-            (Status::AwaitingPayment, stock) if stock == before.stock() => StockEffect::Nothing,
+        match after.status {
+            Status::AwaitingPayment => StockEffect::Nothing,
+            Status::Cancelled => StockEffect::Cancel,
             _ => StockEffect::Keep,
         }
     }
@@ -64,13 +63,12 @@ impl Order {
 
     /// Whether the pieces are back, or the timeout will bring them back.
     pub(super) fn has_returned_stock(&self) -> bool {
-        self.stock().map_or(self.status == Status::Cancelled, |state| state == StockState::Returned)
+        self.status == Status::Cancelled || self.stock() == Some(StockState::Returned)
     }
 
     /// Records what becomes of the stock of an order that has just moved to a place with this rule.
     pub(super) fn settle_stock(&mut self, rule: Option<&StepRule>) -> Result<()> {
-        let returns = self.status == Status::Cancelled || rule.is_some_and(|rule| rule.returns_stock);
-        if returns && !self.has_returned_stock() {
+        if rule.is_some_and(|rule| rule.returns_stock) && !self.has_returned_stock() {
             return self.advance_stock(Some(StockState::Returned));
         }
         self.advance_stock(rule.filter(|rule| rule.ends_timeout).map(|_| StockState::Kept))
@@ -101,11 +99,19 @@ impl Orders {
             StockEffect::Return => {
                 let mut transaction = transaction.then(ORDERS, keys::taken(id), Action::Delete);
                 if let Some(taken) = self.checked_out(order).await? {
-                    let returned = if order.status == Status::Cancelled { taken } else { taken.only_pieces() };
-                    transaction.operations.splice(..0, returned.giving_back());
+                    transaction.operations.splice(..0, taken.only_pieces().giving_back());
                 }
                 Ok(transaction)
             }
+        }
+    }
+
+    /// Cancels the timeout of an order that no longer expires, because a worker of 0.5.0 would still run it. Later
+    /// workers check the order, so a failure leaves the order as it is.
+    pub(super) async fn cancel_timeout(&self, order_id: &str) {
+        let cancelled = async { self.queue(TIMEOUTS)?.existing().cancel(order_id).await };
+        if let Err(error) = cancelled.await {
+            tracing::debug!(%error, "the timeout of an order that no longer expires was not cancelled");
         }
     }
 

@@ -24,7 +24,7 @@ use trivet_base::types::{Kind, Reason, Result, ScanBounds, Timestamp};
 
 use super::checkout::timeout_job;
 use super::schema::{ORDERS, TIMEOUTS, TIMEOUTS_TABLE};
-use super::{Orders, keys};
+use super::{Order, Orders, document, keys};
 use crate::queue::{self, Queue};
 use crate::{Difference, Rollback};
 
@@ -200,14 +200,18 @@ impl<'a> TimeoutHold<'a> {
         Ok(rows.iter().filter_map(|row| queue::indexed_job(&row.key)).map(str::to_owned).collect())
     }
 
-    /// The unpaid ones of these orders that were checked out up to a time. Only the checkout writes the row `taken`.
+    /// Those of these orders that can expire, and were checked out up to a time. Only the checkout writes the row `taken`.
     async fn checked_out_until(&self, ids: Vec<String>, until_ms: u64) -> Result<Vec<String>> {
         let taken_keys: Vec<Bytes> = ids.iter().map(|id| keys::taken(id)).collect();
         let found = Box::pin(self.orders.table(ORDERS).batch_get(&taken_keys)).await?;
+        let order_keys: Vec<Bytes> = ids.iter().map(|id| keys::order(id)).collect();
+        let orders = Box::pin(self.orders.table(ORDERS).batch_get(&order_keys)).await?;
 
         let mut selected = Vec::new();
-        for (id, answer) in ids.into_iter().zip(found) {
-            if answer.body.is_some_and(|row| row.timestamp.millis() <= until_ms) {
+        for ((id, taken), order) in ids.into_iter().zip(found).zip(orders) {
+            let order = order.body.and_then(|row| document::decode::<Order>(ORDERS, &row.value).ok());
+            let is_kept = order.is_some_and(|order| order.stock().is_some());
+            if !is_kept && taken.body.is_some_and(|row| row.timestamp.millis() <= until_ms) {
                 selected.push(id);
             }
         }

@@ -47,6 +47,8 @@ pub struct Totals {
     pub currency: Option<String>,
     /// The totals in each currency, sorted by it. Empty if no order names a currency.
     pub currencies: Vec<CurrencyTotals>,
+    /// The caller cannot read the user's list, so the sums add the orders of all currencies.
+    pub may_mix_currencies: bool,
 }
 
 /// The totals of a user's orders in one currency. The sums are decimal numbers.
@@ -82,7 +84,7 @@ impl CurrencyTotals {
 impl Totals {
     /// Totals with this sum of credit notes.
     pub fn new(stats: UserStats, credited: Option<String>) -> Totals {
-        Totals { stats, credited, currency: None, currencies: Vec::new() }
+        Totals { stats, credited, currency: None, currencies: Vec::new(), may_mix_currencies: false }
     }
 
     /// The totals of these orders, without the cancelled and refunded ones.
@@ -108,7 +110,7 @@ impl Totals {
         let has_currency = by_currency.keys().any(Option::is_some);
         let groups = by_currency.iter().filter(|_| has_currency);
         let currencies = groups.map(|(currency, orders)| CurrencyTotals::of(*currency, orders)).collect();
-        Totals { stats, credited: Some(main.credited), currency: main.currency, currencies }
+        Totals { stats, credited: Some(main.credited), currency: main.currency, currencies, may_mix_currencies: false }
     }
 
     /// What the user has spent, minus the credit notes. It can be negative.
@@ -206,8 +208,13 @@ impl Orders {
             ReadLevel::Any | ReadLevel::MaxAge(_) => ReadLevel::AtLeast(Token { timestamp: header.as_of }),
             exact => exact,
         };
-        if stats.orders == 0 || !Box::pin(self.names_a_currency(user_id, level)).await? {
-            return Ok(Answer { header, body: Totals::new(stats, credited.map(two_places)) });
+        let has_currency = match stats.orders == 0 || self.client.level() < Level::MERCHANT_ORDERS {
+            true => Some(false),
+            false => Box::pin(self.names_a_currency(user_id, level)).await?,
+        };
+        if has_currency != Some(true) {
+            let totals = Totals::new(stats, credited.map(two_places));
+            return Ok(Answer { header, body: Totals { may_mix_currencies: has_currency.is_none(), ..totals } });
         }
 
         let mut orders = CountedOrders::new();
@@ -217,10 +224,10 @@ impl Orders {
         Ok(Answer { header: older(header, listed), body: totals })
     }
 
-    /// Whether a live order of the user names a currency. False if the caller can only read the totals.
-    async fn names_a_currency(&self, user_id: &str, level: ReadLevel) -> Result<bool> {
-        if self.client.level() < Level::MERCHANT_ORDERS || self.client.locate(ORDERS_BY_USER, b"").is_none() {
-            return Ok(false);
+    /// Whether a live order of the user names a currency. `None` if the caller can only read the totals.
+    async fn names_a_currency(&self, user_id: &str, level: ReadLevel) -> Result<Option<bool>> {
+        if self.client.locate(ORDERS_BY_USER, b"").is_none() {
+            return Ok(None);
         }
 
         let test =
@@ -231,12 +238,12 @@ impl Orders {
         loop {
             let page = match self.table(ORDERS_BY_USER).scan_page(request.clone()).await {
                 Err(error) if matches!(error.reason, Reason::UnknownTable | Reason::PermissionDenied) => {
-                    return Ok(false);
+                    return Ok(None);
                 }
                 page => page?.body,
             };
             if page.count > 0 || page.cursor.is_none() {
-                return Ok(page.count > 0);
+                return Ok(Some(page.count > 0));
             }
             request.cursor = page.cursor;
         }

@@ -25,7 +25,7 @@ use super::schema::{ORDER_KEYS, ORDERS};
 use super::steps::Steps;
 use super::stock::StockEffect;
 use super::update::{Update, UpdateJob};
-use super::{Orders, checkout_hint, keys, setup_hint};
+use super::{Orders, Status, checkout_hint, keys, setup_hint};
 
 /// Maximum number of attempts while other writes keep changing the order. An attempt only fails if another write
 /// succeeded.
@@ -120,6 +120,16 @@ impl Orders {
     /// Errors: those of [`Orders::transition`]; `PRECONDITION_FAILED` also if the order is not paid, its amount is less
     /// than the refund, or a queue knows the key of a job.
     pub async fn update(&self, params: &Update) -> Result<Answer<Updated>> {
+        let answer = self.apply_update(params).await?;
+
+        let order = &answer.body.found.order;
+        if params.to.is_some() && order.status == Status::AwaitingPayment && order.stock().is_some() {
+            Box::pin(self.cancel_timeout(&params.order_id)).await;
+        }
+        Ok(answer)
+    }
+
+    async fn apply_update(&self, params: &Update) -> Result<Answer<Updated>> {
         params.check()?;
         if params.plain_status().is_none() {
             self.require_order_changes("named steps, partial refunds and changes of own fields").await?;

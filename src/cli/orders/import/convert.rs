@@ -109,7 +109,9 @@ impl Converter {
         let list = &self.mapping.order["items"];
         let product = &self.mapping.item["product_id"];
         let has_list = list.is_mapped || (!self.notation.is_csv && record.value("items", list).is_some());
-        let is_given = product.default.is_some() || product.expression.is_some();
+        // The first line may be the summary of an order, which has no product.
+        let has_column = self.notation.is_csv && product.is_mapped && list.default.is_none();
+        let is_given = has_column || product.default.is_some() || product.expression.is_some();
         !has_list && (is_given || record.value("product_id", product).is_some())
     }
 
@@ -144,8 +146,10 @@ impl Converter {
         let list = if place == ItemPlace::List { self.list(part)? } else { String::new() };
         let mut listed = if place == ItemPlace::List { parse_items(&list, records[0].line)? } else { Vec::new() };
         self.compute_items(&mut listed)?;
+        let has_summary = place == ItemPlace::Lines && self.begins_with_summary(records);
         let items: &[FileRecord<'_>] = match place {
             ItemPlace::List => &listed,
+            ItemPlace::Lines if has_summary => &records[1..],
             ItemPlace::Lines => records,
             ItemPlace::OtherFile => self.joined(part, other_file)?,
         };
@@ -185,8 +189,33 @@ impl Converter {
         }
         if place != ItemPlace::Lines {
             self.add_rest(&mut order, part, &[part.origins]);
+        } else if has_summary {
+            self.remark("a first line without a product, and with the pieces of all others, is no item".to_owned());
+            self.add_rest(&mut order, part, &[part.origins, &self.mapping.item]);
         }
         Ok(order.into_json())
+    }
+
+    /// Whether the first of several lines only sums up the others, as in the reports of eBay.
+    fn begins_with_summary(&self, records: &[FileRecord<'_>]) -> bool {
+        let product = &self.mapping.item["product_id"];
+        let is_plain = product.default.is_none() && product.expression.is_none();
+        if records.len() < 3 || !is_plain {
+            return false;
+        }
+        let part = MappedRecords { records: &records[..1], origins: &self.mapping.item };
+        if !self.values(part, "product_id").is_empty() {
+            return false;
+        }
+
+        let pieces = |record| {
+            let part = MappedRecords { records: std::slice::from_ref(record), ..part };
+            self.required(part, "quantity", |value| self.number(value, numbers::quantity))
+                .ok()
+                .map(|(pieces, _)| pieces)
+        };
+        let of_others: Option<i64> = records[1..].iter().map(pieces).sum();
+        of_others.is_some() && of_others == pieces(&records[0])
     }
 
     fn compute_items(&self, items: &mut [FileRecord<'_>]) -> Result<(), String> {

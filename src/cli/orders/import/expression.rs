@@ -10,9 +10,8 @@ use serde_json::value::RawValue;
 use trivet_base::types::Edition;
 use trivet_projection::{Definition, Projector, RowChange};
 
-/// The name of the computed field, and the words with which the errors of views refer to it.
-const RESULT_FIELD: &str = "trivet_result";
-const RESULT_PLACE: &str = "`fields.trivet_result`";
+/// The name of the computed field. Errors refer to the expression by it.
+const RESULT_FIELD: &str = "your_expression";
 
 /// A compiled expression.
 pub struct Expression {
@@ -28,7 +27,7 @@ pub struct Expression {
 #[derive(Deserialize)]
 struct ResultRow<'a> {
     #[serde(borrow)]
-    trivet_result: Option<&'a RawValue>,
+    your_expression: Option<&'a RawValue>,
 }
 
 impl Expression {
@@ -43,7 +42,7 @@ impl Expression {
             definition.check_literals(Edition::NEWEST)?;
             Projector::compile(&definition.with_time_zones(Edition::NEWEST)?, Edition::NEWEST)
         });
-        let projector = projector.map_err(|error| reworded(&error.message))?;
+        let projector = projector.map_err(|error| error.message)?;
 
         let unquoted = unquoted_bytes(text).unwrap_or_default();
         let uses: Vec<_> = unquoted.into_iter().filter_map(|(at, _)| after_doc(text, at)).map(field_name).collect();
@@ -60,7 +59,7 @@ impl Expression {
     pub fn evaluate(&self, document: &str) -> Result<String, String> {
         let projected = self.projector.effects(0, b"k", None, Some(document.as_bytes()));
         if let Some(why) = projected.bad {
-            return Err(reworded(&why));
+            return Err(why.to_string());
         }
 
         let row = projected.effects.iter().find_map(|effect| match &effect.change {
@@ -68,7 +67,7 @@ impl Expression {
             _ => None,
         });
         let row = row.ok_or("the expression gives no result: map a column instead")?;
-        Ok(row.trivet_result.map_or("null", RawValue::get).to_owned())
+        Ok(row.your_expression.map_or("null", RawValue::get).to_owned())
     }
 }
 
@@ -101,13 +100,6 @@ pub fn split_list(list: &str) -> Vec<&str> {
     }
     parts.push(&list[start..]);
     parts
-}
-
-fn reworded(message: &str) -> String {
-    match message.split_once(RESULT_PLACE) {
-        Some((_, rest)) => format!("the expression{rest}"),
-        None => message.to_owned(),
-    }
 }
 
 /// The ASCII bytes outside of quotes, with their positions; `None` if a quote stays open.

@@ -15,8 +15,8 @@ use trivet_base::access::{Keys, Need, Right};
 use trivet_base::runtime::random_u64;
 use trivet_base::text;
 use trivet_base::types::{
-    Action, Answer, Comparison, Error, ReadLevel, Reason, Result, Row, ScanBounds, ScanRequest, Test, Transaction,
-    Versioned,
+    Action, Answer, Comparison, Error, FieldTest, ReadLevel, Reason, Result, Row, ScanBounds, ScanRequest, Test,
+    Transaction, Versioned,
 };
 
 use super::scans::{ScanProgress, TableScan};
@@ -70,13 +70,24 @@ impl EraseParams {
     }
 
     fn scans(&self) -> Vec<TableScan> {
-        let scan = |(table, path): (&'static str, &str)| {
-            let bounds = ScanBounds::All.filter([field_test(path, Comparison::Equal, &self.user_id.as_str().into())]);
+        let test = |path: &str, comparison| field_test(path, comparison, &self.user_id.as_str().into());
+        let has_user = |path: &str| vec![test(path, Comparison::Equal)];
+        let had_user = |prefix: &str| {
+            let former = test(&format!("{prefix}{CHANGES_FIELD}.former_user_id"), Comparison::Equal);
+            vec![former, test(&format!("{prefix}user_id"), Comparison::NotEqual)]
+        };
+        let scan = |(table, tests): (&'static str, Vec<FieldTest>)| {
+            let bounds = ScanBounds::All.filter(tests);
             TableScan { table, request: ScanRequest { bounds, rows_max: ROWS_AT_ONCE, ..ScanRequest::default() } }
         };
 
-        let orders = [(ORDERS, "user_id"), (ORDERS_ARCHIVE, "order.user_id")];
-        let submissions = [(ORDER_KEYS, "submission.user_id"), (ORDER_KEYS, "user_id")];
+        let orders = [
+            (ORDERS, has_user("user_id")),
+            (ORDERS, had_user("")),
+            (ORDERS_ARCHIVE, has_user("order.user_id")),
+            (ORDERS_ARCHIVE, had_user("order.")),
+        ];
+        let submissions = [(ORDER_KEYS, has_user("submission.user_id")), (ORDER_KEYS, has_user("user_id"))];
         orders.into_iter().chain(submissions.into_iter().filter(|_| !self.dry_run)).map(scan).collect()
     }
 }
@@ -85,7 +96,7 @@ impl EraseParams {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Erased {
-    /// The orders of the user, live or archived.
+    /// The orders of the user, live or archived, and those that have moved from the user to another one.
     pub order_ids: Vec<String>,
     /// How many of them are not [closed](crate::orders::Status::is_closed).
     pub open: u32,
@@ -140,7 +151,7 @@ impl Orders {
         let fixed_params = format!("erase {dry_run} {user_id}");
         let mut progress = match page_token {
             Some(token) => ScanProgress::decode(&fixed_params, token)?,
-            None => ScanProgress::new(Pseudonym(random_u64())),
+            None => self.check_no_copies().await.map(|()| ScanProgress::new(Pseudonym(random_u64())))?,
         };
         let new_user_id = format!("erased-{:016x}", progress.state.0);
         let erasure = Erasure { orders: self, user_id, new_user_id, dry_run: *dry_run };
@@ -162,10 +173,29 @@ impl Orders {
         let new_user_id = (!dry_run).then_some(erasure.new_user_id);
         Ok(Answer { header, body: Erased { new_user_id, page_token, ..erased } })
     }
+
+    /// Refuses an erasure while a restore has left copies of the tables, which would keep the user.
+    async fn check_no_copies(&self) -> Result<()> {
+        let is_copy = |name: &String| {
+            let split = name.split_once(".replaced-").or_else(|| name.split_once(".restoring-"));
+            split.is_some_and(|(original, _)| ERASED_TABLES.contains(&original))
+        };
+        let tables = Box::pin(self.client.admin().tables()).await?;
+        let copies: Vec<String> = tables.into_iter().map(|details| details.table.name).filter(is_copy).collect();
+        if copies.is_empty() {
+            return Ok(());
+        }
+
+        let text = format!(
+            "a restore has left copies of the orders, which would keep the user: drop {} with their views, then erase",
+            copies.join(", ")
+        );
+        Err(Error::new(Reason::PreconditionFailed, text))
+    }
 }
 
 impl Erasure<'_> {
-    /// Erases the user from a row that a scan has found. Returns the row's order, if it has one of the user.
+    /// Erases the user from a row that a scan has found. Returns the row's order, if it has one.
     async fn erase_row(&self, table: &'static str, row: &Row) -> Result<Option<Order>> {
         let result = match table {
             ORDER_KEYS => self.erase_submission(row).await.map(|()| None),
@@ -179,20 +209,14 @@ impl Erasure<'_> {
         })
     }
 
-    /// Erases a request id, or a reservation whose order is missing or has moved to another user.
+    /// Erases a request id, or a reservation whose order is missing.
     async fn erase_submission(&self, row: &Row) -> Result<()> {
         if row.key.starts_with(b"request/") {
             return self.orders.table(ORDER_KEYS).delete(row.key.clone()).await.map(drop);
         }
 
-        let reservation: Reservation = document::decode(ORDER_KEYS, row.value.as_deref().unwrap_or_default())?;
-        for table in [ORDERS, ORDERS_ARCHIVE] {
-            self.erase_order(table, &keys::order(&reservation.order_id)).await?;
-        }
-
-        let ids = BTreeSet::from([self.user_id.to_owned()]);
         for _ in 0..ATTEMPTS_MAX {
-            let transaction = self.with_reservation(Transaction::default(), row.key.clone(), &ids).await?;
+            let transaction = self.with_reservation(Transaction::default(), row.key.clone(), false).await?;
             if transaction.operations.is_empty() || self.orders.commit(transaction, &[]).await?.body.applied {
                 return Ok(());
             }
@@ -200,7 +224,7 @@ impl Erasure<'_> {
         Err(contended())
     }
 
-    /// Erases the user from a live or archived order. Returns the order as it was, if it belongs to the user.
+    /// Erases the user from a live or archived order. Returns the order as it was.
     async fn erase_order(&self, table: &'static str, key: &Bytes) -> Result<Option<Order>> {
         for _ in 0..ATTEMPTS_MAX {
             let Some(row) = self.read(table, key.clone()).await? else { return Ok(None) };
@@ -211,7 +235,7 @@ impl Erasure<'_> {
 
             let transaction = self.erasing(table, key, &row, &order).await?;
             if self.dry_run || self.orders.commit(transaction, &[]).await?.body.applied {
-                return Ok(Some(order).filter(|order| order.user_id == self.user_id));
+                return Ok(Some(order));
             }
         }
         Err(contended())
@@ -235,19 +259,15 @@ impl Erasure<'_> {
             self.rename(&mut taken.buyer, &ids);
             transaction = replacing(transaction, ORDERS, taken_key, &row, document::encode(&taken)?);
         }
-        self.with_reservation(transaction, keys::reservation(&order.business_key), &ids).await
+        self.with_reservation(transaction, keys::reservation(&order.business_key), order.user_id == self.user_id).await
     }
 
-    /// Extends a transaction, so that it erases a reservation and deletes its request id, unless that is done.
-    async fn with_reservation(
-        &self,
-        transaction: Transaction,
-        key: Bytes,
-        ids: &BTreeSet<String>,
-    ) -> Result<Transaction> {
+    /// Extends a transaction, so that it erases a reservation and deletes its request id, if the user has submitted
+    /// the order or has it now.
+    async fn with_reservation(&self, transaction: Transaction, key: Bytes, has_order: bool) -> Result<Transaction> {
         let Some(row) = self.read(ORDER_KEYS, key.clone()).await? else { return Ok(transaction) };
         let mut reservation: Reservation = document::decode(ORDER_KEYS, &row.value)?;
-        if reservation.erased && !ids.contains(&reservation.submission.user_id) {
+        if !has_order && reservation.submission.user_id != self.user_id {
             return Ok(transaction);
         }
 

@@ -104,7 +104,7 @@ impl Orders {
         let has_one_list = selection.has_all_statuses() || selection.selected_statuses().len() == 1;
         let view_reader = match selection.user_id {
             Some(_) => Some(self.clone()),
-            None => self.index_for(selection).filter(|_| has_one_list),
+            None => self.index_for(selection).await.filter(|_| has_one_list),
         };
         if let Some(reader) = view_reader.filter(|_| !selection.with_archived) {
             match reader.count_on(selection, ScanProgress::new(Tally { snapshot: None, count: 0 })).await {

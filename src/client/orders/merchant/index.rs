@@ -12,7 +12,7 @@ use trivet_base::types::{Error, Lookup, Reason, ScanBounds};
 
 use super::selection::Selection;
 use crate::orders::Orders;
-use crate::orders::schema::{INDEX_BY_STATUS, INDEX_BY_TIME};
+use crate::orders::schema::{self, INDEX_BY_STATUS, INDEX_BY_TIME};
 
 /// Number of partitions of a list. It is a prime, so that times in whole seconds or days spread over all of them. The
 /// definitions below have the same number.
@@ -107,9 +107,13 @@ pub(super) fn leaves_the_scan(error: &Error) -> bool {
 }
 
 impl Orders {
-    /// A handle for reads of the index, if the client knows of its view for this selection.
-    pub(super) fn index_for(&self, selection: &Selection) -> Option<Orders> {
-        self.client.locate(view_for(selection), b"")?;
+    /// A handle for reads of the index, if the shop has its view for this selection.
+    pub(super) async fn index_for(&self, selection: &Selection) -> Option<Orders> {
+        let view = view_for(selection);
+        self.client.locate(view, b"")?;
+
+        // After a rename, the view follows a table that no longer has the orders.
+        Box::pin(schema::check_views(&self.client.admin().within(TIMEOUT), &[view])).await.ok()?;
         Some(self.within(self.timeout.map_or(TIMEOUT, |timeout| timeout.min(TIMEOUT))))
     }
 }

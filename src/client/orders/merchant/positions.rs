@@ -117,7 +117,7 @@ impl Orders {
         }
 
         // At a snapshot, a view lacks what it had not applied by then.
-        let index = self.index_for(search.selection).filter(|_| !matches!(search.level, ReadLevel::AsOf(_)));
+        let index = self.index_for(search.selection).await.filter(|_| !matches!(search.level, ReadLevel::AsOf(_)));
         let mut index_error = None;
         if let Some(index) = index {
             match index.nearest_in_index(search).await {

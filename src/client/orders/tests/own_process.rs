@@ -6,7 +6,7 @@ use trivet_base::types::{ReadLevel, Reason};
 
 use super::model::numbers;
 use super::*;
-use crate::orders::{Expired, Order, OwnFields, Steps, Update, UpdateJob, keys};
+use crate::orders::{Expired, Order, OwnFields, Steps, TimeoutHold, Update, UpdateJob, keys};
 
 const START: [i64; 3] = [40, 40, 50_000];
 
@@ -118,7 +118,6 @@ async fn a_timeout_does_not_cancel_an_order_that_is_sent_while_it_runs() {
         let key = other.clone();
         store.before_write(nth, move |tables| {
             if tables.order(&key).is_some_and(|order| order.status == Status::AwaitingPayment) {
-                tables.delete("orders", &keys::taken(&key));
                 tables.put("orders", key, sent);
             }
         });
@@ -146,6 +145,17 @@ async fn a_step_that_gets_its_effect_later_also_ends_the_timeouts_of_its_orders(
     assert_eq!(run_timeouts(&store).await, [(id.clone(), Expired::Unchanged)]);
     go(&store, &id, "cancelled", "refused at the door").await.expect("allowed");
     assert_eq!(store.counts(), START);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_sent_order_has_no_timeout_to_run_or_to_release_and_keeps_the_row_that_released_clients_return() {
+    let store = shop().await;
+    let id = buy(&store, "cart").await;
+    go(&store, &id, "sent", "send").await.expect("allowed");
+
+    assert!(store.direct(|tables| tables.get("orders", &keys::taken(&id))).is_some());
+    assert!(TimeoutHold::new(&store.orders).expect("valid").unpaid().await.expect("listed").is_empty());
+    assert_eq!(run_timeouts(&store).await, []);
 }
 
 #[tokio::test(start_paused = true)]

@@ -199,11 +199,11 @@ fn an_order_import_evaluates_the_expressions_of_views() {
         ("day=date(int(doc.created_ms)*1000,'Asia/Tokyo')", r#""day":"2023-11-15""#),
         ("amount=doc.price*doc.quantity", "line 3: amount (expression): '14' differs from '5' on line 2"),
         ("user_id=doc.Gone", "line 2: user_id (expression) is empty"),
-        ("amount=doc.user_id*2", "line 2: amount: the expression calculates with a value that is not a number"),
+        ("amount=doc.user_id*2", "calculates with a value that is not a number"),
         ("user_id=coalesce(doc.Mail,'guest')", "the header has no column 'Mail'"),
         ("user_id=doc.gone", "--map user_id: the file has no column 'gone': write 'Gone'"),
-        ("user_id=small(doc.user_id)", "--map user_id: the expression"),
-        ("user_id=lower(doc.user_id", "--map user_id: the expression"),
+        ("user_id=small(doc.user_id)", "--map user_id: "),
+        ("user_id=lower(doc.user_id", "--map user_id: "),
     ] {
         gives(&file, &format!("--map {map}"), expected);
     }
@@ -305,4 +305,19 @@ fn a_shopify_export_with_a_mapping_of_the_order_id_gets_no_other_options() {
         r#""status":"paid","amount":20.00,"items":[{"product_id":"Tea","quantity":2,"Billing Zip""#,
     );
     assert!(mapping_and_notes(SHOPIFY, &["--map", map]).1.contains("needs three columns"));
+}
+
+#[test]
+fn the_summary_line_of_an_order_is_no_item_and_the_closing_lines_of_a_report_are_no_rows() {
+    let report = |pieces: u32| {
+        format!(
+            "order_id,user_id,status,created_ms,Item,quantity,Total,City\n\
+             1,u,paid,1700000000,,{pieces},33,Graz\n1,u,,1700000000,tea,1,,\n1,u,,1700000000,cup,2,,\n\n\
+             1,record(s) downloaded,\nSeller ID : shop\n"
+        )
+    };
+    let options = "--map product_id=Item,amount=Total";
+    let [order] = &documents(&report(3), options)[..] else { panic!("one order") };
+    assert_eq!(json!([order["items"].as_array().map(Vec::len), order["City"]]), json!([2, "Graz"]));
+    assert!(read(&report(4), options).expect("a readable file")[0].is_err(), "the line may be an item");
 }
