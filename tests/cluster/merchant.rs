@@ -258,7 +258,7 @@ async fn a_merchant_finds_counts_and_changes_orders_without_the_raw_tables() {
 #[tokio::test(flavor = "multi_thread")]
 async fn an_interrupted_erasure_continues_and_leaves_only_what_the_books_need() {
     let cluster = Cluster::relaxed(1).await;
-    run(&cluster, "order setup --checkout --shards 8").ok();
+    run(&cluster, "order setup --checkout --shards 2").ok();
     run(&cluster, "incr product_stock tea 5").ok();
     run(&cluster, "incr user_balances secret-guest 500").ok();
 
@@ -289,6 +289,18 @@ async fn an_interrupted_erasure_continues_and_leaves_only_what_the_books_need() 
     run(&cluster, "table create orders.replaced-1 --hash").ok();
     assert!(run(&cluster, "order erase --user secret-ana --yes").said().contains("drop orders.replaced-1"));
     run(&cluster, "table drop orders.replaced-1 --yes").ok();
+
+    // One call does not reach so many orders.
+    let document = |number: u32| {
+        let order = json!({
+            "order_id": number.to_string(), "business_key": number.to_string(), "user_id": "secret-ana",
+            "status": "paid", "amount": 1, "items": [], "created_ms": FIRST_MS, "updated_ms": FIRST_MS,
+        });
+        Bytes::from(order.to_string())
+    };
+    for some in Vec::from_iter((0..270).map(document)).chunks(90) {
+        orders.import(some).await.expect("imported");
+    }
 
     let part = orders.erase_part(&EraseParams::of("secret-ana")).await.expect("begun").body;
     assert!(part.page_token.is_some() && rows().concat().contains("secret"), "{part:?}");
