@@ -102,7 +102,8 @@ pub use row_shape::RowShape;
 pub use sample::{ChangeCost, MatchFindings, SampleLimits, SampleRead, Sampler, ViewCost, ViewSample};
 pub use source::{OrderBy, PartitionValue, Source};
 pub use steps::{
-    InputReader, JoinForm, MemoryView, Snapshots, StepInput, StepKind, ViewPlan, ViewStep, hidden_range_around,
+    InputReader, JoinForm, MemoryView, Snapshots, StepInput, StepKind, TableFields, ViewPlan, ViewStep,
+    hidden_range_around,
 };
 pub use time_order::sort_text;
 pub use warnings::SharedTagSearch;

@@ -89,6 +89,8 @@ impl Level {
     pub const HISTORY_QUOTAS: Level = Level(5);
     /// From this level on, all nodes know currencies, revisions, jobs in updates, the effects of steps, and erasure.
     pub const MERCHANT_ORDERS: Level = Level(5);
+    /// From this level on, a link can list the columns that it copies, and feed more than 64 tables.
+    pub const LINK_COLUMNS: Level = Level(5);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::OWNERS;
 

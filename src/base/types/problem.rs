@@ -110,7 +110,8 @@ codes! {
     LinkNotRunning = "LINK_NOT_RUNNING", Warning, "No runner has reported on a link for 10 s.",
         "Start a runner that has the link's connections, with `trivet link run` or the node setting \
          `links.connections`. If one is running, read its log.";
-    LinkLags = "LINK_LAGS", Warning, "A link is further behind its source than its `max_lag` allows.",
+    LinkLags = "LINK_LAGS", Warning,
+        "A link is further behind its source than its `max_lag` allows, or one of its tables waits for the source.",
         "Check with `trivet link describe` that the link advances. Repair the other system, or run `trivet link resume` \
          if it is paused.";
     LinkStopped = "LINK_STOPPED", Warning, "A link cannot continue without an operator.",

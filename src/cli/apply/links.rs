@@ -110,9 +110,7 @@ pub fn creations(plan: &mut ApplyPlan<'_>) -> Ended<()> {
             continue;
         }
 
-        let has_new_fields = !link.tables.is_empty() || link.to.batch_rows.is_some();
-        let required_level = if has_new_fields { Level::LINK_CHANGES } else { Level::LINKS };
-        if let Err(error) = plan.options.level.require(required_level, "links") {
+        if let Err(error) = plan.options.level.require(link.required_level(), "links") {
             plan.refuse(place, error.message);
         }
 

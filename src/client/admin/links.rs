@@ -14,6 +14,14 @@ impl Admin {
         self.read(v1::ListLinksRequest {}).await?.links.into_iter().map(LinkReport::try_from).collect()
     }
 
+    /// Lists the views that read the tables of a link, unless their checksum is the known one. Runners need that.
+    ///
+    /// Errors: `INVALID_REQUEST` from nodes of older releases.
+    #[doc(hidden)]
+    pub async fn linked_views(&self, link: &str, known_checksum: Option<u32>) -> Result<v1::ListLinkedViewsResponse> {
+        self.read(v1::ListLinkedViewsRequest { link: link.to_owned(), known_checksum }).await
+    }
+
     /// Creates a link. Returns false if an equal link exists, so the call can be repeated. Needs feature level 3, the
     /// right `cluster`, and `read` on the table.
     ///

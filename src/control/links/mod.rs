@@ -2,7 +2,7 @@
 //!
 //! Nodes never call a runner. They write the desired state to the catalog, and runners write to the table
 //! `trivet.links` (`table`): their connections (`offers`), and the status of each link (`reports`, `problems`). `duty`
-//! releases the history and the rows that links no longer need.
+//! releases the history and the rows that links no longer need. `views` tells runners what the views use.
 //!
 //! Runners are ordinary clients, so that table may contain anything. It may also be unavailable, so no request for it
 //! runs during a change of the catalog.
@@ -13,6 +13,7 @@ mod offers;
 mod problems;
 mod reports;
 pub mod table;
+mod views;
 
 use futures::future::BoxFuture;
 use trivet_base::catalog::change;

@@ -27,19 +27,19 @@ pub async fn wait_for_permission(node: &Node, link: &Link) -> Result<ConnectionK
 pub async fn refuse_older_runners(node: &Node, name: &str) -> Result<()> {
     let directory = node.directory();
     let Some(row) = directory.link(name) else { return Ok(()) };
-    refuse_older(node, |offer| offer.permits(&row.link).is_ok()).await
+    refuse_older(node, Level::LINK_CHANGES, |offer| offer.permits(&row.link).is_ok()).await
 }
 
-/// Fails for a definition with new fields while a runner of 0.4.0 runs. That runner could no longer list any link.
+/// Fails for a definition with new fields while a runner that does not know them runs. That runner would skip the link.
 pub async fn refuse_unreadable(node: &Node, link: &Link) -> Result<()> {
-    if link.tables.is_empty() && link.to.batch_rows.is_none() {
-        return Ok(());
+    match link.required_level() {
+        Level::LINKS => Ok(()),
+        needed => refuse_older(node, needed, |_| true).await,
     }
-    refuse_older(node, |_| true).await
 }
 
-async fn refuse_older(node: &Node, is_concerned: impl Fn(&RunnerOffer) -> bool) -> Result<()> {
-    let is_older = |offer: &RunnerOffer| offer.level < Some(Level::LINK_CHANGES) && is_concerned(offer);
+async fn refuse_older(node: &Node, needed: Level, is_concerned: impl Fn(&RunnerOffer) -> bool) -> Result<()> {
+    let is_older = |offer: &RunnerOffer| offer.level < Some(needed) && is_concerned(offer);
     if offers(node).await?.iter().any(is_older) {
         return Err(Error::invalid("a link runner is too old for this: upgrade all runners, and try again in 10 s"));
     }

@@ -46,7 +46,10 @@ fn of_link(report: &LinkReport) -> Vec<Problem> {
             let [source, _] = row.link.ends();
             Some((ProblemCode::LinkLags, format!("is {paused}{lag} behind {source}")))
         }
-        _ => None,
+        _ => {
+            let waiting = status.copies.iter().find(|copy| copy.error.is_some()).filter(|_| !row.paused);
+            waiting.map(|copy| (ProblemCode::LinkLags, format!("cannot keep the table {} up to date", copy.table)))
+        }
     };
 
     let letters = match status.bad_rows {
@@ -95,6 +98,8 @@ mod tests {
             (json!({ "state": "following", "lag_ms": 60_000 }), NOW_MS - 1, false, "LINK_LAGS"),
             (json!({ "state": "following", "lag_ms": u64::MAX }), u64::MAX, false, "LINK_LAGS"),
             (json!({ "state": "following" }), 0, false, "LINK_NOT_RUNNING"),
+            (json!({ "state": "sweeping", "copies": [{ "table": "t" }] }), NOW_MS, false, ""),
+            (json!({ "state": "sweeping", "copies": [{ "table": "t", "error": "gone" }] }), NOW_MS, false, "LINK_LAGS"),
             (json!({ "state": "paused" }), NOW_MS - 30_000, true, ""),
             (json!({ "state": "paused" }), 0, true, "LINK_LAGS"),
             (

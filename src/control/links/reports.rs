@@ -75,6 +75,7 @@ pub(super) fn report(name: &str, row: &LinkRow, stored: Option<Versioned>, now_m
     for copy in &mut status.copies {
         copy.table = printable(&copy.table);
         copy.reason = printable(&copy.reason);
+        copy.error = copy.error.as_deref().map(printable_lines);
     }
     if let Some(Verification { examples, .. }) = &mut status.verification {
         *examples = examples.iter().take(Verification::EXAMPLES_MAX).map(|example| printable(example)).collect();

@@ -84,7 +84,7 @@ impl MysqlTable {
         let columns: Vec<[String; 7]> = columns.iter().map(texts).collect();
         for [name, declared, collation, _, _, _, extra] in columns {
             let is_key = key.contains(&name);
-            let is_needed = is_key || !scope.definition(index).excludes(&name);
+            let is_needed = is_key || !scope.part(index).omits(&name);
             let charset =
                 if is_needed && !collation.is_empty() { Some(charsets.load(conn, &collation).await?) } else { None };
             let kind = match kind_of(&declared, charset).unwrap_or(MysqlType::Other) {

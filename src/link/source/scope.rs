@@ -1,5 +1,6 @@
 //! The tables of a link that one source serves, and how each of them maps to Trivet.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -30,8 +31,21 @@ pub struct LinkPart {
     pub link: Link,
     /// The indexes of its source tables in [`Scope::tables`].
     pub tables: Range<usize>,
+    /// The only columns to copy besides those of the key, in lower case. Empty if the definition lists none.
+    pub included: BTreeSet<String>,
     /// What the link knows about their columns.
     pub exclusions: Mutex<Exclusions>,
+}
+
+impl LinkPart {
+    /// Whether the definition keeps a column out of the documents. The key's columns are copied nevertheless.
+    pub fn omits(&self, column: &str) -> bool {
+        if self.included.is_empty() {
+            self.link.excludes(column)
+        } else {
+            !self.included.contains(&column.to_lowercase())
+        }
+    }
 }
 
 impl Scope {
@@ -42,7 +56,9 @@ impl Scope {
         for link in context.link.parts() {
             let first = tables.len();
             tables.extend(link.source_tables().expect("the runner has checked the definition"));
-            parts.push(LinkPart { link, tables: first..tables.len(), exclusions: Mutex::default() });
+            let listed = context.link.tables.get(link.table()).map_or(&[][..], |entry| &entry.include);
+            let included = listed.iter().map(|name| name.to_lowercase()).collect();
+            parts.push(LinkPart { link, tables: first..tables.len(), included, exclusions: Mutex::default() });
         }
 
         let tables: Arc<[_]> = tables.into();
@@ -59,7 +75,12 @@ impl Scope {
 
     /// The definition for the rows of a table. It has the fields `to.table`, `to.key` and `to.exclude`.
     pub fn definition(&self, table: usize) -> &Link {
-        &self.parts[self.part_of(table)].link
+        &self.part(table).link
+    }
+
+    /// The part that a table belongs to.
+    pub(crate) fn part(&self, table: usize) -> &LinkPart {
+        &self.parts[self.part_of(table)]
     }
 
     /// The index of the part that a table belongs to. A topic has one part.

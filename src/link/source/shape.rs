@@ -56,11 +56,12 @@ impl Shape {
         let key_columns: Vec<usize> =
             template.fields().filter(|field| *field != FROM_FIELD).map(find).collect::<Result<_, _>>()?;
 
-        let omitted = scope.parts[scope.part_of(table)].exclusions.lock().note(link, &columns, scope.appends_columns);
+        let part = scope.part(table);
+        let excluded = part.exclusions.lock().note(link, &columns, scope.appends_columns);
+        let is_copied =
+            |index: usize| key_columns.contains(&index) || !(excluded[index] || part.omits(&columns[index]));
         let mut fields = Vec::new();
-        for (index, column) in
-            columns.iter().enumerate().filter(|(index, _)| !omitted[*index] || key_columns.contains(index))
-        {
+        for (index, column) in columns.iter().enumerate().filter(|(index, _)| is_copied(*index)) {
             if column == FROM_FIELD || column == ALSO_FIELD {
                 return Err(stop(format!(
                     "links reserve the name of the column '{column}' of {name}: add it to `to.exclude`"

@@ -38,8 +38,8 @@ pub(super) struct SourceCuts {
 }
 
 impl SourceCuts {
-    /// The newest cut that any shard of each link reports. The cut is also valid for the link's tables that have not
-    /// received it yet.
+    /// For each link, the cut of the table that is furthest behind. A table keeps its cut while its rows are in doubt, and
+    /// the runner ensures that this cut is also valid for the view's other tables.
     pub fn of_links(
         member: &Member,
         directory: &Directory,
@@ -51,14 +51,14 @@ impl SourceCuts {
         let is_ready = view.descriptor.view.as_ref().is_some_and(|view| view.ready);
         let is_new = !is_ready && member.clock().wall_ms().abs_diff(created_ms) < FIRST_CUT_WAIT_MS;
 
-        let mut newest = BTreeMap::<LinkId, Timestamp>::new();
+        let mut oldest = BTreeMap::<LinkId, Timestamp>::new();
         let mut links = Vec::new();
         let mut obstacle = None;
         for (table, answers) in tables.iter().zip(answers) {
             let Some((name, row)) = directory.feeding_link(table.descriptor.id) else { continue };
-            let known = newest.entry(row.id).or_default();
-            if let Some(cut) = answers.iter().try_fold(*known, |cut, answer| Some(cut.max(answer.link_cut?))) {
-                *known = cut;
+            // A cut is also valid for the table's shards that have not received it yet.
+            if let Some(cut) = answers.iter().try_fold(Timestamp::ZERO, |cut, answer| Some(cut.max(answer.link_cut?))) {
+                oldest.entry(row.id).and_modify(|known| *known = cut.min(*known)).or_insert(cut);
                 links.push((table.descriptor.id, row.id));
             } else if is_new && !row.paused && row.link.topic().is_none() {
                 let text =
@@ -67,7 +67,7 @@ impl SourceCuts {
             }
         }
 
-        SourceCuts { versions: links.into_iter().map(|(table, link)| (table, newest[&link])).collect(), obstacle }
+        SourceCuts { versions: links.into_iter().map(|(table, link)| (table, oldest[&link])).collect(), obstacle }
     }
 
     /// The cuts in a cluster that is no primary.

@@ -93,6 +93,11 @@ impl NeededPaths {
         Ok(())
     }
 
+    /// The paths, without the empty one.
+    pub fn named(&self) -> impl Iterator<Item = &str> {
+        self.0.iter().map(String::as_str).filter(|path| !path.is_empty())
+    }
+
     /// The outermost fields; `None` means all.
     pub fn outermost(&self) -> Option<BTreeSet<String>> {
         let first_name = |path: &String| path.split('.').next().unwrap_or_default().to_owned();

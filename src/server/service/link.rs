@@ -1,6 +1,7 @@
 //! `trivet.v1.Link`: creates, changes and lists links. `guard` has checked the caller.
 
 use tonic::{Request, Response, Status};
+use trivet_base::types::LINKS_TABLE;
 use trivet_control::Control;
 use trivet_wire::proto::v1::{self, link_server};
 
@@ -22,6 +23,26 @@ impl link_server::Link for Links {
             Ok(v1::ListLinksResponse { links: links.map(Into::into).collect() })
         };
         self.0.administer(request.metadata(), Effect::None, list).await
+    }
+
+    async fn list_linked_views(
+        &self,
+        request: Request<v1::ListLinkedViewsRequest>,
+    ) -> Answered<v1::ListLinkedViewsResponse> {
+        let visible = Visible::to(request.extensions());
+        let (metadata, _, request) = request.into_parts();
+        let list = async |control: &Control| {
+            if !visible.rows(LINKS_TABLE) {
+                return Ok(v1::ListLinkedViewsResponse::default());
+            }
+
+            let mut response = control.linked_views(&request).await?;
+            for view in response.views.iter_mut().filter(|view| !visible.table(&view.name)) {
+                view.name.clear();
+            }
+            Ok(response)
+        };
+        self.0.administer(&metadata, Effect::None, list).await
     }
 
     async fn create_link(&self, request: Request<v1::CreateLinkRequest>) -> Answered<v1::CreateLinkResponse> {

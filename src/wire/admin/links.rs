@@ -8,7 +8,7 @@ use trivet_base::types::{
 use crate::proto::v1;
 
 /// Maximum length of a definition, in bytes.
-const DEFINITION_BYTES_MAX: usize = 32 << 10;
+const DEFINITION_BYTES_MAX: usize = 256 << 10;
 
 fn json(link: &Link) -> String {
     serde_json::to_string(link).expect("a link is plain data with text keys, which JSON always holds")
@@ -97,8 +97,9 @@ convert_fields!(RetainedLog, RetainedLog: bytes, bytes_max);
 convert_fields!(Verification, LinkVerification: request, rows, missing, extra, different, examples);
 
 impl From<LinkCopy> for v1::LinkCopy {
-    fn from(LinkCopy { table, reason, rows_read, rows_estimate, rows_checked, .. }: LinkCopy) -> v1::LinkCopy {
-        v1::LinkCopy { table, reason, rows_read, rows_estimate, rows_checked }
+    fn from(copy: LinkCopy) -> v1::LinkCopy {
+        let LinkCopy { table, reason, rows_read, rows_estimate, rows_checked, error, .. } = copy;
+        v1::LinkCopy { table, reason, rows_read, rows_estimate, rows_checked, error }
     }
 }
 
@@ -110,6 +111,7 @@ impl From<v1::LinkCopy> for LinkCopy {
         copy.rows_read = sent.rows_read;
         copy.rows_estimate = sent.rows_estimate;
         copy.rows_checked = sent.rows_checked;
+        copy.error = sent.error;
         copy
     }
 }
@@ -182,15 +184,29 @@ fn without_later_fields(link: &Link) -> Link {
     first
 }
 
+/// The definition for clients of version 0.5. A runner of that version would copy all columns, so the tables lose their
+/// keys too, and it skips the link.
+fn without_include(link: &Link) -> Link {
+    let mut link = link.clone();
+    for table in link.tables.values_mut().filter(|table| !table.include.is_empty()) {
+        table.include.clear();
+        table.key.clear();
+    }
+    link
+}
+
 impl From<LinkReport> for v1::LinkInfo {
     fn from(report: LinkReport) -> v1::LinkInfo {
+        let known_earlier = without_include(&report.row.link);
+        let is_extended = known_earlier != report.row.link;
         v1::LinkInfo {
             state: v1::LinkState::from(report.state()).into(),
             lag_ms: u64::try_from(report.lag().as_millis()).unwrap_or(u64::MAX),
             name: report.name,
             id: report.row.id.0,
             definition: json(&without_later_fields(&report.row.link)),
-            full_definition: json(&report.row.link),
+            full_definition: json(&known_earlier),
+            extended_definition: if is_extended { json(&report.row.link) } else { String::new() },
             kind: report.row.kind.map(v1::ConnectionKind::from).unwrap_or_default().into(),
             table_id: report.row.table.0,
             created_ms: report.row.created_ms,
@@ -211,7 +227,8 @@ impl TryFrom<v1::LinkInfo> for LinkReport {
         let name = info.name;
         let too_new =
             |error| Error::invalid(format!("the link '{name}' cannot be read ({error}): upgrade this client"));
-        let definition = if info.full_definition.is_empty() { &info.definition } else { &info.full_definition };
+        let later_forms = [&info.extended_definition, &info.full_definition];
+        let definition = later_forms.into_iter().find(|text| !text.is_empty()).unwrap_or(&info.definition);
 
         let row = LinkRow {
             id: LinkId(info.id),

@@ -187,6 +187,7 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
 
     let (links, definition) = ("trivet.v1.Link", r#"{"from": {"table": "t2"}, "to": {"connection": "c"}}"#);
     add(links, "ListLinks", vec![], "identity");
+    add(links, "ListLinkedViews", vec![], "identity");
     add(links, "CreateLink", with!(CreateLinkRequest { name: "out", definition: definition }), "cluster, read t2");
     let source = r#"{"from": {"connections": ["c"], "topic": "t1"}, "to": {"table": "t2"}}"#;
     add(links, "CreateLink", with!(CreateLinkRequest { name: "in", definition: source }), "cluster, write t2");

@@ -39,9 +39,13 @@ pub fn check_link<'a>(directory: &'a Directory, name: &str, link: &Link) -> Resu
 
 /// The tables of a link, if it may use them beside the other links.
 fn usable_tables<'a>(directory: &'a Directory, name: &str, link: &Link) -> Result<Vec<&'a TableDescriptor>> {
-    if !link.tables.is_empty() || link.to.batch_rows.is_some() {
-        directory.level().level.require(Level::LINK_CHANGES, "the fields `tables` and `to.batch_rows`")?;
-    }
+    let needed = link.required_level();
+    let fields = if needed >= Level::LINK_COLUMNS {
+        "links with `include` or with over 64 tables"
+    } else {
+        "the fields `tables` and `to.batch_rows`"
+    };
+    directory.level().level.require(needed, fields)?;
 
     let mut tables = Vec::new();
     for table in link.table_names() {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use super::tables::is_sql_name;
-use super::{Link, SourceTable};
+use super::{Link, LinkedTable, SourceTable};
 use crate::types::rule::check_name;
 use crate::types::{Error, Result, Template, check_table_name, parse_duration, show_duration_ms};
 
@@ -15,7 +15,7 @@ const TOPIC_BYTES_MAX: usize = 249;
 /// Maximum number of connections of a link. Their positions must fit into one feed.
 const CONNECTIONS_MAX: usize = 16;
 /// Maximum number of entries of `tables`.
-const PARTS_MAX: usize = 64;
+const PARTS_MAX: usize = 256;
 /// The allowed values of `to.batch_rows`.
 const BATCH_ROWS: RangeInclusive<u32> = 1..=10_000;
 /// The allowed values of `to.interval`, `max_lag` and `from.sweep_every`, in milliseconds.
@@ -107,7 +107,8 @@ impl Link {
         }
         for part in self.parts() {
             check_table_name(part.table())?;
-            part.check_fields(name).map_err(|error| Error::invalid(self.about_part(&part, &error.message)))?;
+            let checked = part.check_fields(name).and_then(|()| self.tables[part.table()].check_include());
+            checked.map_err(|error| Error::invalid(self.about_part(&part, &error.message)))?;
         }
         self.source_tables().map(drop).map_err(|error| about("tables", &error.message))
     }
@@ -229,6 +230,18 @@ impl Link {
             _ if self.excludes(field) => Err(format!("it needs the field '{field}': remove that from `to.exclude`")),
             _ => Ok(()),
         })
+    }
+}
+
+impl LinkedTable {
+    fn check_include(&self) -> Result<()> {
+        if !self.include.is_empty() && !self.exclude.is_empty() {
+            return Err(Error::invalid("`include` omits all other columns: remove `exclude`"));
+        }
+        if self.include.iter().any(String::is_empty) {
+            return Err(about("include", "remove the empty name"));
+        }
+        Ok(())
     }
 }
 

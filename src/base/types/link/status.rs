@@ -97,6 +97,9 @@ pub struct LinkCopy {
     pub rows_estimate: u64,
     /// The number of Trivet's rows that the copy has then looked up, to find the deleted ones.
     pub rows_checked: u64,
+    /// What the table waits for, with the next step. The link's other tables continue. `None` while the copy advances.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub error: Option<String>,
 }
 
 impl LinkStatus {

@@ -234,6 +234,7 @@ pub const METHODS: &[MethodRecord] = &[
     method!("/trivet.v1.Zone/ListZones", Read, MONITOR, Exempt),
     method!("/trivet.v1.Zone/ChangeZones", Change, by!(v1::ChangeZonesRequest, operate), Exempt),
     method!("/trivet.v1.Link/ListLinks", Read, Identity, Exempt),
+    method!("/trivet.v1.Link/ListLinkedViews", Read, Identity, Exempt),
     method!(
         "/trivet.v1.Link/CreateLink",
         Change,
