@@ -111,8 +111,12 @@ async fn assert_pages(orders: &Orders, params: &PageParams, expected: &[String])
 
     let mut page = pages.pop().expect("a page");
     while let Some(earlier) = pages.pop() {
+        let later = ids(&page);
         page = orders.page(&params.at(page.previous_token.expect("a token"))).await.expect("listed").body;
-        assert_eq!((ids(&page), &page.page_token), (ids(&earlier), &earlier.page_token), "{params:?}");
+        assert_eq!(ids(&page), ids(&earlier), "{params:?}");
+
+        let forward = orders.page(&params.at(page.page_token.clone().expect("a token"))).await.expect("listed").body;
+        assert_eq!(ids(&forward), later, "{params:?}");
     }
     assert_eq!(page.previous_token, None, "{params:?}");
 }
