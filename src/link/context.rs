@@ -17,17 +17,24 @@ pub struct Failure {
     pub text: String,
     /// Whether the link needs an operator. Otherwise the runner starts it again from its last delivered position.
     pub stops: bool,
+    /// Whether only the read of one table has failed. The source stays usable, and the runner repeats that read.
+    pub is_of_table: bool,
 }
 
 impl Failure {
     /// A failure after which the runner starts the link again.
     pub fn restart(text: String) -> Failure {
-        Failure { cause: LinkCause::Other, text, stops: false }
+        Failure { cause: LinkCause::Other, text, stops: false, is_of_table: false }
+    }
+
+    /// A failure that holds up one table, such as a lock.
+    pub(crate) fn of_table(text: String) -> Failure {
+        Failure { is_of_table: true, ..Failure::restart(text) }
     }
 
     /// A failure that needs an operator.
     pub fn stop(text: String) -> Failure {
-        Failure { cause: LinkCause::Other, text, stops: true }
+        Failure { stops: true, ..Failure::restart(text) }
     }
 
     /// Stops a link that cannot continue at its position.
@@ -49,7 +56,7 @@ impl Failure {
 /// An error of the cluster never stops a link.
 impl From<Error> for Failure {
     fn from(error: Error) -> Failure {
-        Failure { cause: LinkCause::of(&error), text: error.message, stops: false }
+        Failure { cause: LinkCause::of(&error), ..Failure::restart(error.message) }
     }
 }
 

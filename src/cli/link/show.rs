@@ -121,8 +121,12 @@ fn details(link: &LinkReport) -> impl Iterator<Item = (&'static str, String)> {
     details.into_iter().filter_map(|(label, text)| Some((label, text?)))
 }
 
-/// Why a table is copied, and how far that is.
-fn copy(LinkCopy { table, reason, rows_read, rows_estimate, rows_checked, .. }: &LinkCopy) -> String {
+/// Why a table is copied and how far that is, or what it waits for.
+fn copy(LinkCopy { table, reason, rows_read, rows_estimate, rows_checked, error, .. }: &LinkCopy) -> String {
+    if let Some(error) = error {
+        return format!("{table} waits: {}", error.lines().next().unwrap_or_default());
+    }
+
     let read = match rows_estimate {
         _ if *rows_checked > 0 => {
             format!("read {}, and checked {rows_checked} for deletions", text::count(*rows_read, "row"))

@@ -17,7 +17,7 @@ const ABANDONED_MS: u64 = 60_000;
 ///
 /// A row is missing if only the link's source has it, and extra if only its target has it. The exit code is 6 if rows
 /// differ or the link has dead letters, and 1 if it is paused, has stopped or has no database. It is 4 after the
-/// timeout, or after a minute without a runner.
+/// timeout, after a minute without a runner, or if a table waits for its source.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:\n  trivet link verify orders-in\n  trivet link verify orders-in --repair")]
 #[command(mut_arg("wait", describe_wait("How long to wait for the result", Some("24h"))))]
@@ -43,7 +43,9 @@ pub async fn run(Args { name, repair, wait }: Args, global: &Global) -> Ended {
         }
         // A sweep would make a source link give up its position, and with it the age of its rows.
         watch.perform(if link.row.link.is_source() { LinkAction::Retry } else { LinkAction::Sweep }).await?;
-        watch.until_delivered().await?;
+        if refuse_waiting_table(&link).is_ok() {
+            watch.until_delivered().await?;
+        }
         before_repair = Some(found);
         (link, found) = compare(&watch).await?;
     }
@@ -61,7 +63,7 @@ pub async fn run(Args { name, repair, wait }: Args, global: &Global) -> Ended {
 
     refuse_dead_letters(&link)?;
     if found.differences() == 0 {
-        return Ok(Exit::Ok);
+        return refuse_waiting_table(&link).map(|()| Exit::Ok);
     }
     let step = if repair {
         "check what else writes these rows".into()
@@ -70,6 +72,13 @@ pub async fn run(Args { name, repair, wait }: Args, global: &Global) -> Ended {
     };
     let message = format!("link {name} has {}: {step}", text::count(found.differences(), "difference"));
     Err(Stop { exit: Exit::Mismatch, message })
+}
+
+/// Fails if the comparison has omitted a table.
+fn refuse_waiting_table(link: &LinkReport) -> Ended<()> {
+    let mut waiting = link.status.copies.iter().filter_map(|copy| Some((&copy.table, copy.error.as_ref()?)));
+    let Some((table, error)) = waiting.next() else { return Ok(()) };
+    Err(Stop { exit: Exit::Unavailable, message: format!("link {} has not compared {table}: {error}", link.name) })
 }
 
 /// Returns the result of a comparison that has begun after this call.

@@ -15,12 +15,15 @@ use crate::source::{Event, EventKind, SourceKey, SourceRow};
 impl FeedWriter<'_> {
     /// Applies events, each with the number of its server.
     pub async fn apply(&mut self, mut events: Vec<(usize, Event)>) -> Result<(), Failure> {
+        let has_descendants = events.iter().any(|(_, event)| matches!(event.kind, EventKind::Descended(_)));
+        let reads_all = has_descendants || self.notes_removed_parents();
+
         let mut rest = &mut events[..];
         while !rest.is_empty() {
             // A slice bounds the stored documents that are in memory at once.
             let length = rest.len().min(self.slice_rows());
             let mut keys = Vec::new();
-            rest[..length].iter_mut().for_each(|(_, event)| self.prepare(event, &mut keys));
+            rest[..length].iter_mut().for_each(|(_, event)| self.prepare(event, reads_all, &mut keys));
             let mut stored = self.read(keys).await?;
 
             let mut done = 0;
@@ -52,7 +55,7 @@ impl FeedWriter<'_> {
     }
 
     /// Screens the row of an event, and lists the keys whose stored values it needs.
-    fn prepare(&self, event: &mut Event, keys: &mut Vec<Bytes>) {
+    fn prepare(&self, event: &mut Event, reads_all: bool, keys: &mut Vec<Bytes>) {
         if let EventKind::VaguelyDeleted(deletion) = &mut event.kind
             && let Some(key) = &mut deletion.probable_key
         {
@@ -71,7 +74,7 @@ impl FeedWriter<'_> {
 
         let needs_stored = |row: &SourceRow| !row.kept.is_empty();
         let may_be_shared = new.as_ref().is_some_and(|row| self.may_be_shared(row.key.as_bytes()));
-        if self.origins.are_several() || may_be_shared || new.as_ref().is_some_and(needs_stored) {
+        if reads_all || self.origins.are_several() || may_be_shared || new.as_ref().is_some_and(needs_stored) {
             keys.extend(old.iter().chain(new.iter().map(|row| &row.key)).filter_map(SourceKey::valid).cloned());
         }
     }
@@ -85,15 +88,19 @@ impl FeedWriter<'_> {
         stored: &StoredValues,
     ) -> Result<(), Failure> {
         let Event { span, kind } = event;
-        if let EventKind::Cascaded { table, parent } = kind {
-            match parent {
-                Some(parent) => self.doubts.raise_children(first + *table, parent),
-                None => self.doubts.raise_table(first + *table),
+        match kind {
+            EventKind::Cascaded { table, parent } => {
+                match parent {
+                    Some(parent) => self.doubts.raise_children(first + *table, parent),
+                    None => self.doubts.raise_table(first + *table),
+                }
+                self.position.plan.doubted.set(first + *table, true);
+                self.doubts.ahead_of_cursor.insert(server);
             }
-            self.position.plan.doubted.set(first + *table, true);
-            self.doubts.ahead_of_cursor.insert(server);
-        } else if span.start < span.end {
-            self.doubts.ahead_of_cursor.remove(&server);
+            EventKind::Descended(key) => self.note_descent(server, key, span),
+            EventKind::Reshaped(_) => self.position.plan.needs_update = true,
+            _ if span.start < span.end => _ = self.doubts.ahead_of_cursor.remove(&server),
+            _ => {}
         }
 
         if self.position.cursors[server].contains(span) {
@@ -107,6 +114,7 @@ impl FeedWriter<'_> {
         };
 
         match kind {
+            EventKind::Changed { table, .. } if self.skips_rows(first + *table) => {}
             EventKind::Changed { table, old, new } => {
                 self.position.plan.counts.rows += u64::from(is_new);
                 let table = first + *table;
@@ -133,7 +141,8 @@ impl FeedWriter<'_> {
             EventKind::Altered(tables) => {
                 tables.iter().for_each(|table| self.position.plan.make_stale(first + table, CopyCause::Statement));
             }
-            EventKind::Emptied | EventKind::Cascaded { .. } | EventKind::Passed => {}
+            EventKind::Emptied | EventKind::Passed => {}
+            EventKind::Cascaded { .. } | EventKind::Descended(_) | EventKind::Reshaped(_) => {}
         }
 
         self.position.cursors[server].add(span);
@@ -164,6 +173,7 @@ impl FeedWriter<'_> {
         let edit = self.origins.edit(value, table, document, true);
         let is_of_another_table = document.is_none() && value.is_some() && edit.value.as_ref() == value;
         if !is_of_another_table {
+            self.note_replaced(stored, key);
             self.push(key.clone(), edit);
         }
         Ok(())

@@ -131,6 +131,7 @@ impl FeedWriter<'_> {
             return Ok(true);
         }
         if later.is_none() {
+            self.note_replaced(stored, key);
             self.push(key.clone(), edit);
         }
         Ok(later.is_none())

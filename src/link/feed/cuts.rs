@@ -3,8 +3,10 @@
 //! The answers to feeds say which tables a view with cuts reads. Only these tables get cuts, so other links take no
 //! snapshots. The next feeds carry the cut to the shards, and the views advance to it.
 //!
-//! A copy writes rows in the order of their keys, so a cut during a copy can lack rows of any transaction.
+//! A table that is being copied, or whose rows are in doubt, keeps its last cut while the others advance. A view reads
+//! the oldest cut of its tables. So when such a table continues, that oldest cut must not be one that the table has missed.
 
+use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
@@ -14,11 +16,12 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::Timestamp;
 
 use super::feeder::Feeder;
+use super::writer::FeedWriter;
 use crate::context::Failure;
 use crate::source::Cursor;
 
-/// How long cuts wait for a moment without doubts. A steady flow of cascades may leave none.
-const DOUBT_WAIT_MAX: Duration = Duration::from_secs(2);
+/// How long all cuts wait for a moment without doubts. A steady flow of cascades may leave none.
+const DOUBT_WAIT_MAX: Duration = Duration::from_secs(1);
 /// How often unchanged tables get a new cut. Their shards keep all history since the last one.
 const IDLE_CUT_EVERY: Duration = Duration::from_secs(30);
 
@@ -27,8 +30,12 @@ const IDLE_CUT_EVERY: Duration = Duration::from_secs(30);
 pub struct TableCut {
     /// The timestamp of the snapshot.
     pub version: Timestamp,
-    /// How many of the table's batches with rows the snapshot contains. `None` before the first cut.
+    /// How many of the table's batches with rows the snapshot contains. `None` unless the table has the link's last cut.
     pub batches: Option<u64>,
+    /// How often the table has got a cut, or its cut was found to have all changes of the link.
+    pub renewals: u64,
+    /// The number of doubts when the table began to have open ones.
+    first_doubts: Option<u64>,
 }
 
 /// The times that decide whether a cut is due.
@@ -65,61 +72,148 @@ impl Cutter {
     /// Takes a cut if the tables have changed, and have the same whole transactions.
     pub async fn cut_if_due(&self, feeders: &[Feeder<'_>]) -> Result<(), Failure> {
         let mut schedule = self.schedule.lock().await;
-        let survey = TableSurvey::collect(feeders).await;
-        let Some((first, _)) = survey.tables.first() else { return Ok(()) };
+        let (survey, feeders) = TableSurvey::collect(feeders).await;
+        let Some(first) = feeders.first() else { return Ok(()) };
         let now = first.context.clock.now();
-        if !schedule.is_due(&survey, now) {
-            return Ok(());
-        }
 
-        let names: Vec<&str> = survey.tables.iter().map(|(feeder, _)| feeder.context.link.table()).collect();
-        let version = first.client.snapshot(&names).await?;
-        for (feeder, batches) in &survey.tables {
-            if let Some(cut) = &mut feeder.writer.lock().await.ranges.cut {
-                *cut = TableCut { version, batches: Some(*batches) };
+        let version = match schedule.decide(&survey, now) {
+            CutDecision::Wait => return Ok(()),
+            CutDecision::Keep => None,
+            CutDecision::Take => {
+                let names: Vec<&str> = survey.tables.iter().map(|table| table.name.as_str()).collect();
+                schedule.last_cut = Some(now);
+                Some(first.client.snapshot(&names).await?)
             }
+        };
+
+        for (feeder, table) in feeders.iter().zip(&survey.tables) {
+            let writer = &mut *feeder.writer.lock().await;
+            let Some(cut) = &mut writer.ranges.cut else { continue };
+            if let Some(version) = version {
+                let plan = &mut writer.position.plan;
+                plan.whole_since = table.whole_since_after(version);
+                cut.batches = survey.may_advance(table, version).then_some(table.batches);
+                if cut.batches.is_some() {
+                    cut.version = version;
+                    plan.cut = version;
+                }
+            }
+            cut.renewals += u64::from(table.is_whole && cut.batches.is_some());
         }
-        schedule.last_cut = Some(now);
         Ok(())
     }
 }
 
+/// What to do about the cut now.
+#[derive(Debug, PartialEq, Eq)]
+enum CutDecision {
+    Wait,
+    /// The last cut has all changes.
+    Keep,
+    Take,
+}
+
 impl CutSchedule {
-    fn is_due(&mut self, survey: &TableSurvey<'_, '_>, now: Instant) -> bool {
+    fn decide(&mut self, survey: &TableSurvey, now: Instant) -> CutDecision {
         self.doubted_since = survey.has_doubts.then(|| self.doubted_since.unwrap_or(now));
         let awaits_inquiry = self.doubted_since.is_some_and(|since| now < since + DOUBT_WAIT_MAX);
-        let is_outdated = survey.has_changed || self.last_cut.is_none_or(|last| now >= last + IDLE_CUT_EVERY);
-        is_outdated && !awaits_inquiry && (are_whole(&survey.cursors) || planted::is(Bug::CutInsideTransaction))
+        let is_possible = are_whole(&survey.cursors) || planted::is(Bug::CutInsideTransaction);
+        let is_old = self.last_cut.is_none_or(|last| now >= last + IDLE_CUT_EVERY);
+
+        if is_possible && !awaits_inquiry && (survey.has_changed || is_old) {
+            CutDecision::Take
+        } else if survey.has_changed || awaits_inquiry {
+            CutDecision::Wait
+        } else {
+            CutDecision::Keep
+        }
     }
 }
 
 /// The state of the tables that get cuts.
 #[derive(Default)]
-struct TableSurvey<'a, 'link> {
-    /// Each table, with the number of its batches with rows.
-    tables: Vec<(&'a Feeder<'link>, u64)>,
+struct TableSurvey {
+    tables: Vec<SurveyedTable>,
     /// For each table, the cursors that all ranges have, and those that some range has. They differ after a restart.
     cursors: Vec<Vec<Cursor>>,
+    /// Whether a table needs a new cut, or must learn that it misses one.
     has_changed: bool,
     has_doubts: bool,
 }
 
-impl<'a, 'link> TableSurvey<'a, 'link> {
-    async fn collect(feeders: &'a [Feeder<'link>]) -> TableSurvey<'a, 'link> {
+#[derive(Default)]
+struct SurveyedTable {
+    name: String,
+    /// The tables that views read together with it.
+    partners: BTreeSet<String>,
+    /// The number of its batches with rows.
+    batches: u64,
+    /// Whether views may read its present rows.
+    is_whole: bool,
+    /// Its last cut, and the last one that its shards are known to have.
+    cut: Timestamp,
+    stored_cut: Timestamp,
+    whole_since: Timestamp,
+}
+
+impl TableSurvey {
+    /// The survey, and the feeder of each of its tables.
+    async fn collect<'a, 'link>(all: &'a [Feeder<'link>]) -> (TableSurvey, Vec<&'a Feeder<'link>>) {
         let mut survey = TableSurvey::default();
-        for feeder in feeders {
-            let writer = feeder.writer.lock().await;
+        let mut feeders = Vec::new();
+        for feeder in all {
+            let mut writer = feeder.writer.lock().await;
             let Some(cut) = writer.ranges.cut else { continue };
+            let table = SurveyedTable::of(&mut writer);
             let position = &writer.position;
 
-            survey.tables.push((feeder, writer.ranges.batches));
             survey.cursors.push(position.cursors.clone());
             let in_some_range = position.cursors.iter().zip(&writer.ahead).map(|(all, some)| all.union(some));
             survey.cursors.push(in_some_range.collect());
-            survey.has_changed |= cut.batches != Some(writer.ranges.batches);
+            survey.has_changed |= cut.batches != table.is_whole.then_some(table.batches);
             survey.has_doubts |= position.plan.is_complete() && !position.plan.doubted.is_empty();
+            survey.tables.push(table);
+            feeders.push(feeder);
         }
-        survey
+        (survey, feeders)
+    }
+
+    /// Whether a table gets a new cut. Its views then read the cuts of its partners, so it must have been whole at these.
+    fn may_advance(&self, table: &SurveyedTable, version: Timestamp) -> bool {
+        let whole_since = table.whole_since_after(version);
+        let is_valid = |partner: &SurveyedTable| partner.cut <= table.cut || partner.stored_cut >= whole_since;
+        let mut partners = self.tables.iter().filter(|other| table.partners.contains(&other.name));
+        table.is_whole && (table.cut == Timestamp::ZERO || partners.all(is_valid))
+    }
+}
+
+impl SurveyedTable {
+    fn of(writer: &mut FeedWriter<'_>) -> SurveyedTable {
+        let FeedWriter { ranges, doubts, position, .. } = writer;
+        let plan = &position.plan;
+        let cut = ranges.cut.as_mut().expect("the survey has only tables with cuts");
+        cut.first_doubts = (!plan.doubted.is_empty()).then(|| cut.first_doubts.unwrap_or(doubts.raised()));
+
+        // If one cascade follows the other, a view would never advance. It then shows some children a moment too long.
+        let keeps_up = cut.first_doubts.is_none_or(|first| doubts.have_resolved(first) && !doubts.cover_a_table());
+        SurveyedTable {
+            name: writer.table.name().to_owned(),
+            partners: writer.views.partners.clone(),
+            batches: writer.ranges.batches,
+            is_whole: writer.is_whole() && keeps_up,
+            cut: writer.position.plan.cut,
+            stored_cut: writer.ranges.stored_cut,
+            whole_since: writer.position.plan.whole_since,
+        }
+    }
+
+    /// Since which cut the table has been whole, once the link has taken this one.
+    fn whole_since_after(&self, version: Timestamp) -> Timestamp {
+        match self.whole_since {
+            _ if !self.is_whole => Timestamp::ZERO,
+            Timestamp::ZERO => version,
+            earlier => earlier,
+        }
     }
 }
 
@@ -155,10 +249,42 @@ mod tests {
     fn doubts_delay_cuts_only_for_a_limited_time() {
         let began = Clock::system().now();
         let mut schedule = CutSchedule::default();
-        let due = [(0, true), (1, true), (2, true), (3, false), (4, true)].map(|(seconds, has_doubts)| {
+        let due = [(0, true), (1, true), (2, true), (3, false), (4, true)].map(|(halves, has_doubts)| {
             let survey = TableSurvey { has_doubts, has_changed: true, ..TableSurvey::default() };
-            schedule.is_due(&survey, began + Duration::from_secs(seconds))
+            schedule.decide(&survey, began + DOUBT_WAIT_MAX / 2 * halves) == CutDecision::Take
         });
         assert_eq!(due, [false, false, true, true, false]);
+    }
+
+    /// Tries all ways in which two tables of a view can be whole or not at six cuts, and both orders of their feeds.
+    #[test]
+    fn a_view_reads_only_cuts_at_which_all_its_tables_were_whole_and_catches_up_afterwards() {
+        for pattern in 0..1_u64 << 12 {
+            let is_whole =
+                |table: usize, cut: u64| !(2..8).contains(&cut) || pattern >> (2 * (cut - 2) + table as u64) & 1 == 1;
+            let table = |name: &str, other: &str| SurveyedTable {
+                name: name.into(),
+                partners: [other.into()].into(),
+                ..SurveyedTable::default()
+            };
+            let mut survey = TableSurvey { tables: vec![table("a", "b"), table("b", "a")], ..TableSurvey::default() };
+
+            for cut in 1..=11 {
+                (0..2).for_each(|index| survey.tables[index].is_whole = is_whole(index, cut));
+                let former = [0, 1].map(|index| survey.tables[index].cut);
+                let advances = [0, 1].map(|index| survey.may_advance(&survey.tables[index], Timestamp(cut)));
+                for (table, advances) in survey.tables.iter_mut().zip(advances) {
+                    table.whole_since = table.whole_since_after(Timestamp(cut));
+                    table.cut = if advances { Timestamp(cut) } else { table.cut };
+                    table.stored_cut = table.cut;
+                }
+
+                let [a, b] = [0, 1].map(|index| survey.tables[index].cut);
+                for Timestamp(read) in [a.min(b), a.min(former[1]), b.min(former[0])] {
+                    assert!(is_whole(0, read) && is_whole(1, read), "{pattern:b}: cut {read} at {cut}");
+                }
+            }
+            assert!(survey.tables.iter().all(|table| table.cut == Timestamp(11)), "{pattern:b}");
+        }
     }
 }

@@ -77,6 +77,7 @@ fn renumber(plan: &mut FeedPlan, former_pattern: &str, sources: &PartSources, sc
 
     let renumbered = |tables: &TableSet| tables.iter().filter_map(|table| numbers.get(table).copied()).collect();
     let copied: TableSet = plan.copy.take().map(|copy| renumbered(&copy.tables)).unwrap_or_default();
+    plan.needs_update = plan.is_updating();
     plan.repair = None;
     plan.stale = renumbered(&plan.stale);
     plan.doubted = renumbered(&plan.doubted);

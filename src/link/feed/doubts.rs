@@ -13,7 +13,7 @@ use bytes::Bytes;
 
 use super::position::TableSet;
 use super::references::References;
-use crate::source::Reference;
+use crate::source::{ParentKey, Reference};
 
 /// Maximum size of the doubts of one table of Trivet that wait for an inquiry.
 const DOUBT_BYTES_MAX: usize = 2 << 20;
@@ -27,6 +27,8 @@ pub struct DoubtList {
     pub tables: TableSet,
     /// For each table, the parent rows whose children may differ.
     pub references: BTreeMap<usize, References>,
+    /// The foreign keys whose deleted parents another table of the link will name, each with the table of the children.
+    pub ancestors: BTreeMap<Arc<ParentKey>, usize>,
     /// Single rows by table and key, each with a document that has its primary key.
     pub rows: BTreeMap<(usize, Bytes), Bytes>,
     /// The number of doubts so far, including these.
@@ -46,7 +48,8 @@ pub struct Doubts {
 
 impl DoubtList {
     fn doubted_tables(&self) -> impl Iterator<Item = usize> {
-        self.tables.iter().chain(self.references.keys().copied()).chain(self.rows.keys().map(|(table, _)| *table))
+        let children = self.references.keys().chain(self.ancestors.values()).copied();
+        self.tables.iter().chain(children).chain(self.rows.keys().map(|(table, _)| *table))
     }
 }
 
@@ -63,6 +66,22 @@ impl Doubts {
             && !self.waiting.references.entry(table).or_default().add(parent)
         {
             self.raise_table(table);
+        }
+    }
+
+    /// Doubts the rows of a table that refer to the parents that a cascade has deleted in another one.
+    pub fn raise_descendants(&mut self, table: usize, key: &Arc<ParentKey>) {
+        self.waiting.raised += 1;
+        self.waiting.ancestors.insert(key.clone(), table);
+    }
+
+    /// Tells the running inquiry the deleted parents of one of its keys. `None` means any.
+    pub fn name_parents(&mut self, key: &ParentKey, parents: Option<References>) {
+        let running = Arc::make_mut(&mut self.running);
+        let Some(table) = running.ancestors.remove(key) else { return };
+        match parents {
+            Some(parents) => running.references.entry(table).or_default().extend(parents),
+            None => running.tables.set(table, true),
         }
     }
 
@@ -96,6 +115,16 @@ impl Doubts {
     pub fn cover(&self, table: usize, key: &Bytes) -> bool {
         let covers = |list: &DoubtList| list.tables.contains(table) || list.rows.contains_key(&(table, key.clone()));
         self.are_open() && (covers(&self.waiting) || covers(&self.running))
+    }
+
+    /// Whether any row of a table is in doubt.
+    pub fn cover_a_table(&self) -> bool {
+        !self.waiting.tables.is_empty() || !self.running.tables.is_empty()
+    }
+
+    /// Whether the source may have had rows that the table lacks.
+    pub fn may_hide_rows(&self) -> bool {
+        self.cover_a_table() || !self.waiting.rows.is_empty() || !self.running.rows.is_empty()
     }
 
     /// The number of doubts so far.

@@ -1,5 +1,6 @@
 //! The state that the activities of a started link share.
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, Once};
 
 use futures::future::try_join_all;
@@ -7,12 +8,15 @@ use tokio::sync::{Mutex, Semaphore, watch};
 use trivet_client::Client;
 
 use super::budget::DocumentBudget;
+use super::child_index::{ChildIndex, IndexBudget};
 use super::cuts::Cutter;
+use super::schemas::lose_fields;
 use super::servers::{PartSources, Servers};
+use super::views::LinkedViews;
 use super::writer::FeedWriter;
 use crate::context::{Context, Failure};
 use crate::progress::Saver;
-use crate::source::{Cursor, Event};
+use crate::source::{Cursor, Event, EventKind};
 
 /// Maximum number of tables of a link whose sweeps hold rows at the same time.
 const SWEEPS_MAX: usize = 2;
@@ -34,7 +38,9 @@ pub struct StartedLink<'a> {
     event_budget: DocumentBudget,
     /// Keeps older schemas from replacing newer ones. Lock it before a writer.
     describing: Mutex<()>,
-    /// Held until changed exclusions are stored.
+    /// The views that read its tables. Lock it before a writer.
+    views: Mutex<LinkedViews>,
+    /// Held until changed columns are stored.
     saving: Mutex<()>,
     recovered: Once,
 }
@@ -57,7 +63,17 @@ pub struct Feeder<'a> {
 
 impl<'a> StartedLink<'a> {
     /// A link whose writers have stored their first positions.
-    pub fn new(client: &'a Client, context: &'a Context, writers: Vec<FeedWriter<'a>>) -> StartedLink<'a> {
+    pub fn new(
+        client: &'a Client,
+        context: &'a Context,
+        mut writers: Vec<FeedWriter<'a>>,
+        views: LinkedViews,
+    ) -> StartedLink<'a> {
+        let index_budget = IndexBudget::default();
+        for writer in writers.iter_mut().filter(|writer| writer.sources.count() == 1) {
+            writer.child_index = ChildIndex::within(index_budget.clone());
+        }
+
         let feeder = |writer: FeedWriter<'a>| Feeder {
             client,
             context: writer.context.clone(),
@@ -76,6 +92,7 @@ impl<'a> StartedLink<'a> {
             inquiry_budget: DocumentBudget::default(),
             event_budget: DocumentBudget::default(),
             describing: Mutex::new(()),
+            views: Mutex::new(views),
             saving: Mutex::new(()),
             recovered: Once::new(),
         }
@@ -88,8 +105,12 @@ impl<'a> StartedLink<'a> {
 
     /// Applies the events of each table. Every event has the number of its server.
     pub async fn apply(&self, by_part: Vec<Vec<(usize, Event)>>) -> Result<(), Failure> {
+        // The rows after a migration may lack a column that a view needs.
+        if self.follow_migration(&by_part).await {
+            self.refresh_schemas().await?;
+        }
         // Only a statement shows some renames of columns, and no start reads it again once a range has passed it.
-        self.save_exclusions().await?;
+        self.save_columns().await?;
 
         let _no_cuts = self.cutter.suspend().await;
         let calls: Vec<_> =
@@ -97,22 +118,58 @@ impl<'a> StartedLink<'a> {
         try_join_all(calls).await.map(drop)
     }
 
-    /// Stores what the link knows about its excluded columns, if that has changed.
-    pub async fn save_exclusions(&self) -> Result<(), Failure> {
+    /// Whether some events show that the schema of a table may have changed, and that table still takes rows.
+    async fn follow_migration(&self, by_part: &[Vec<(usize, Event)>]) -> bool {
+        let is_migration = |(_, event): &(usize, Event)| match &event.kind {
+            EventKind::Altered(tables) => !tables.is_empty(),
+            kind => matches!(kind, EventKind::Reshaped(_)),
+        };
+        for (feeder, events) in self.feeders.iter().zip(by_part) {
+            if events.iter().any(is_migration) {
+                let writer = feeder.writer.lock().await;
+                if !(0..feeder.sources.count()).all(|table| writer.skips_rows(table)) {
+                    return true;
+                }
+            }
+        }
+        false
+    }
+
+    /// Stores what the link knows about its columns, if that has changed.
+    pub async fn save_columns(&self) -> Result<(), Failure> {
         let _only_one = self.saving.lock().await;
         let saver = self.feeders[0].saver;
-        let has_changed = saver.progress.lock().note_exclusions(self.servers.parts());
+        let has_changed = saver.progress.lock().note_columns(self.servers.parts());
         if has_changed { saver.save().await } else { Ok(()) }
     }
 
-    /// Reads the schemas, and plans a copy of each table that is new or has changed.
+    /// Reads the views again, and gives the tables their changes.
+    pub async fn refresh_views(&self) -> trivet_base::types::Result<()> {
+        let mut views = self.views.lock().await;
+        if views.refresh(self.feeders[0].client, &self.context.name).await? {
+            for feeder in &self.feeders {
+                let mut writer = feeder.writer.lock().await;
+                writer.views = views.of_table(feeder.context.link.table());
+                writer.check_definition(&BTreeSet::new());
+            }
+        }
+        Ok(())
+    }
+
+    /// Reads the schemas, and plans the copy or the update of each table that is new or has changed.
     pub async fn refresh_schemas(&self) -> Result<(), Failure> {
         let _only_one = self.describing.lock().await;
         for (feeder, schemas) in self.feeders.iter().zip(self.servers.describe().await?) {
-            let mut writer = feeder.writer.lock().await;
-            if writer.schemas != schemas {
-                writer.note_schemas(&schemas);
+            let former = feeder.writer.lock().await.schemas.clone();
+            if former == schemas {
+                continue;
             }
+
+            // A view may be newer than the last list.
+            if lose_fields(&former, &schemas) {
+                self.refresh_views().await?;
+            }
+            feeder.writer.lock().await.note_schemas(&schemas);
         }
         Ok(())
     }

@@ -8,7 +8,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use trivet_base::runtime::sleep;
-use trivet_base::types::{Row, ScanBounds, Template};
+use trivet_base::types::{ScanBounds, Template};
 use trivet_client::bulk::PageReader;
 
 use super::budget::{DocumentBudget, slice_rows};
@@ -16,8 +16,10 @@ use super::compare::KeyProbe;
 use super::feeder::{Feeder, StartedLink};
 use super::position::{SweepStep, SweepTally, TableSet};
 use super::references::References;
+use super::removed_parents::take_removed_parents;
 use super::rounds::SweepRound;
 use super::sweep::take_turn;
+use super::writer::FeedWriter;
 use crate::context::Failure;
 use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX};
 
@@ -30,7 +32,7 @@ const PREFIX_ROWS_MAX: usize = CHUNK_ROWS_MAX / SCANS_MAX;
 /// Resolves the doubts so far. Returns false if a table has become stale, so that its copy comes first.
 pub async fn inquire(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<bool, Failure> {
     // A round waits until the source shows the transactions of the cursor. Without that, it would still find the children.
-    let doubts = loop {
+    let begun = loop {
         let mut writer = feeder.writer.lock().await;
         if writer.doubts.ahead_of_cursor.is_empty() {
             break writer.doubts.begin();
@@ -38,6 +40,12 @@ pub async fn inquire(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<bool
         drop(writer);
         sleep(CURSOR_POLL).await;
     };
+
+    for key in begun.ancestors.keys() {
+        let parents = take_removed_parents(link, key).await;
+        feeder.writer.lock().await.doubts.name_parents(key, parents);
+    }
+    let doubts = feeder.writer.lock().await.doubts.begin();
     let mut inquiry = Inquiry { feeder, budget: &link.inquiry_budget, tally: SweepTally::default() };
 
     let rows = doubts.rows.iter().filter(|((table, _), _)| !doubts.tables.contains(*table));
@@ -50,7 +58,10 @@ pub async fn inquire(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<bool
         return Ok(false);
     }
 
-    let parents: Vec<_> = doubts.references.iter().filter(|(table, _)| !doubts.tables.contains(**table)).collect();
+    let has_parents = |(table, parents): &(&usize, &References)| {
+        !doubts.tables.contains(**table) && parents.by_key().next().is_some()
+    };
+    let parents: Vec<_> = doubts.references.iter().filter(has_parents).collect();
     if !parents.is_empty() && !inquiry.find_children(&parents).await? {
         return Ok(false);
     }
@@ -91,17 +102,60 @@ impl<'a, 'link> Inquiry<'a, 'link> {
         Ok(true)
     }
 
-    /// Looks up the rows that may refer to these parents. It reads only their prefixes if the keys allow that.
+    /// Looks up the rows that may refer to these parents. It scans the table only if neither the keys nor the index show
+    /// these rows.
     async fn find_children(&mut self, parents: &[(&usize, &References)]) -> Result<bool, Failure> {
         let reader = PageReader::new(self.feeder.client.table(self.feeder.context.link.table()));
-        let mut scans: Vec<(PageReader, Option<Bytes>)> = match self.prefixes(parents).await {
-            Some(prefixes) => {
-                let within = |prefix| reader.clone().within(ScanBounds::Prefix(prefix)).rows_max(PREFIX_ROWS_MAX);
-                prefixes.into_iter().map(|prefix| (within(prefix), None)).collect()
-            }
-            None => vec![(reader.rows_max(CHUNK_ROWS_MAX), None)],
-        };
+        if let Some(prefixes) = self.prefixes(parents).await {
+            let within = |prefix| reader.clone().within(ScanBounds::Prefix(prefix)).rows_max(PREFIX_ROWS_MAX);
+            return self.scan_for_children(prefixes.into_iter().map(within).collect(), parents).await;
+        }
 
+        // Only a part with one source table has an index.
+        let (_, references) = parents[0];
+        let indexed = self.feeder.writer.lock().await.child_index.children(references);
+        if let Some(keys) = indexed.filter(|_| parents.len() == 1) {
+            return self.read_children(Vec::from_iter(keys), parents).await;
+        }
+
+        tracing::debug!(
+            table = self.feeder.context.link.table(),
+            "the link scans a table for the children of deleted rows"
+        );
+        self.feeder.writer.lock().await.child_index.begin_scan(references);
+        let is_complete = self.scan_for_children(vec![reader.rows_max(CHUNK_ROWS_MAX)], parents).await?;
+        if is_complete {
+            self.feeder.writer.lock().await.child_index.end_scan();
+        }
+        Ok(is_complete)
+    }
+
+    async fn read_children(
+        &mut self,
+        mut keys: Vec<Bytes>,
+        parents: &[(&usize, &References)],
+    ) -> Result<bool, Failure> {
+        while !keys.is_empty() {
+            let writer = self.feeder.writer.lock().await;
+            let slice = keys.split_off(keys.len().saturating_sub(writer.slice_rows()));
+            let stored = writer.read(slice.clone()).await?;
+            let rows = slice.into_iter().filter_map(|key| stored.get(&key).map(|it| (key, it.value.clone())));
+            let probes = candidates(&writer, rows, parents);
+            drop(writer);
+
+            if !self.look_up(probes).await? {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    async fn scan_for_children(
+        &mut self,
+        readers: Vec<PageReader>,
+        parents: &[(&usize, &References)],
+    ) -> Result<bool, Failure> {
+        let mut scans: Vec<(PageReader, Option<Bytes>)> = readers.into_iter().map(|reader| (reader, None)).collect();
         let mut probes = Vec::new();
         let mut probe_bytes = 0;
         while !scans.is_empty() {
@@ -111,7 +165,12 @@ impl<'a, 'link> Inquiry<'a, 'link> {
             let reads: Vec<_> = scans.split_off(scans.len().saturating_sub(SCANS_MAX)).into_iter().map(read).collect();
             let pages: Vec<_> = stream::iter(reads).buffered(SCANS_MAX).try_collect().await?;
             for (reader, rows, next) in pages {
-                let found = self.candidates(rows, parents).await;
+                let rows = Vec::from_iter(rows.into_iter().map(|row| (row.key, row.value.unwrap_or_default())));
+                let mut writer = self.feeder.writer.lock().await;
+                rows.iter().for_each(|(key, document)| writer.child_index.add(key, document));
+                let found = candidates(&writer, rows.into_iter(), parents);
+                drop(writer);
+
                 probe_bytes += found.iter().map(|probe| probe.document.len()).sum::<usize>();
                 probes.extend(found);
                 scans.extend(next.map(|cursor| (reader, Some(cursor))));
@@ -138,25 +197,6 @@ impl<'a, 'link> Inquiry<'a, 'link> {
         Some(all)
     }
 
-    /// The rows of a page that may be children. A document says nothing about the rows that it hides.
-    async fn candidates(&self, rows: Vec<Row>, parents: &[(&usize, &References)]) -> Vec<KeyProbe> {
-        let writer = self.feeder.writer.lock().await;
-        let mut probes = Vec::new();
-        for Row { key, value, .. } in rows {
-            let holders = writer.origins.holders(value.as_ref());
-            let document = value.unwrap_or_default();
-            for (place, table) in holders.into_iter().enumerate() {
-                let references = parents.iter().find(|(doubted, _)| **doubted == table);
-                if references.is_some_and(|(_, references)| place > 0 || references.may_match(&document)) {
-                    // A slice would keep its whole page in memory.
-                    let key = Bytes::copy_from_slice(&key);
-                    probes.push(KeyProbe { table: Some(table), key, document: Bytes::copy_from_slice(&document) });
-                }
-            }
-        }
-        probes
-    }
-
     async fn compare_tables(&mut self, link: &StartedLink<'_>, tables: &TableSet) -> Result<bool, Failure> {
         let mut step = SweepStep::Rows(0, None);
         self.tally = SweepTally::default();
@@ -174,4 +214,24 @@ impl<'a, 'link> Inquiry<'a, 'link> {
         writer.inquiry = None;
         Ok(writer.position.plan.is_complete())
     }
+}
+
+/// The rows that may be children. A document says nothing about the rows that it hides.
+fn candidates(
+    writer: &FeedWriter<'_>,
+    rows: impl Iterator<Item = (Bytes, Bytes)>,
+    parents: &[(&usize, &References)],
+) -> Vec<KeyProbe> {
+    let mut probes = Vec::new();
+    for (key, document) in rows {
+        for (place, table) in writer.origins.holders(Some(&document)).into_iter().enumerate() {
+            let references = parents.iter().find(|(doubted, _)| **doubted == table);
+            if references.is_some_and(|(_, references)| place > 0 || references.may_match(&document)) {
+                // A slice would keep its whole page in memory.
+                let key = Bytes::copy_from_slice(&key);
+                probes.push(KeyProbe { table: Some(table), key, document: Bytes::copy_from_slice(&document) });
+            }
+        }
+    }
+    probes
 }

@@ -16,6 +16,7 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, sleep_until};
 use trivet_base::types::Timestamp;
 
+use super::cuts::TableCut;
 use super::feeder::{Feeder, StartedLink};
 use super::ranges::Versions;
 use super::writer::FeedWriter;
@@ -46,6 +47,8 @@ struct PendingMark {
     doubts: Option<u64>,
     /// The number of batches that have all changes of this mark. `None` until it holds.
     batches: Option<u64>,
+    /// The [`TableCut::renewals`] when it began to hold.
+    renewals: u64,
 }
 
 /// The marks that one table cannot send yet, and the schedule of its comparisons.
@@ -129,7 +132,7 @@ pub async fn keep_marking(link: &StartedLink<'_>) -> Result<Infallible, Failure>
         let before = clock.now();
         if before >= describe_at {
             link.refresh_schemas().await?;
-            link.save_exclusions().await?;
+            link.save_columns().await?;
             describe_at = clock.now() + DESCRIBE_PAUSE_MAX.min((clock.now() - before) * pause_factor);
             tables.iter_mut().zip(&sent).for_each(|(marks, sent)| marks.described = sent.newest);
         } else if !are_schemas_logged {
@@ -153,6 +156,7 @@ pub async fn keep_marking(link: &StartedLink<'_>) -> Result<Infallible, Failure>
                 described: *described,
                 doubts: None,
                 batches: None,
+                renewals: 0,
             });
         }
         sleep_until(next).await;
@@ -192,10 +196,11 @@ fn note_holding(
         }
         if mark.doubts.is_some_and(|count| writer.doubts.have_resolved(count)) {
             mark.batches = Some(writer.ranges.batches);
+            mark.renewals = writer.ranges.cut.unwrap_or_default().renewals;
         }
     }
 
-    if !writer.position.plan.is_complete() {
+    if !writer.is_whole() {
         waiting.retain(|mark| mark.batches.is_none());
     }
 }
@@ -213,7 +218,13 @@ async fn send(
     writer.ranges.cut = gets_cuts.then_some(writer.ranges.cut.unwrap_or_default());
     let cut = writer.ranges.cut.filter(|_| !planted::is(Bug::MarkBeforeCut));
 
-    let is_due = |mark: &PendingMark| mark.batches.is_some() && cut.is_none_or(|cut| mark.batches <= cut.batches);
+    if !gets_cuts {
+        writer.position.plan.cut = Timestamp::ZERO;
+        writer.position.plan.whole_since = Timestamp::ZERO;
+    }
+
+    let is_in = |mark: &PendingMark, cut: TableCut| mark.batches <= cut.batches && mark.renewals < cut.renewals;
+    let is_due = |mark: &PendingMark| mark.batches.is_some() && cut.is_none_or(|cut| is_in(mark, cut));
     let last = waiting.iter().rposition(is_due);
     let reached = last.and_then(|last| waiting.drain(..=last).next_back());
     if let Some(reached) = &reached {
@@ -221,8 +232,10 @@ async fn send(
     }
 
     writer.flush_all().await?;
+    writer.ranges.stored_cut = writer.position.plan.cut;
     if let Some(reached) = reached {
-        feeder.saver.progress.lock().note_mark(feeder.sources.index, reached.described, reached.requested_at);
+        let version = Some(reached.described).filter(|_| !writer.position.plan.is_updating());
+        feeder.saver.progress.lock().note_mark(feeder.sources.index, version, reached.requested_at);
     }
 
     let ranges = &writer.ranges;

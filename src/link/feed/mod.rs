@@ -15,6 +15,7 @@
 //! | `servers` | calls the sources |
 //! | `suitability` | checks their tables against the definition |
 //! | `schemas` | follows their schemas, and waits for missing tables |
+//! | `views` | learns what the views use, and keeps a migration from taking a column away from them |
 //! | `definition` | adapts the plan to an altered link |
 //! | `recent` | remembers which rows the logs have changed |
 //! | `written` | knows which keys of a new table have no version yet |
@@ -23,6 +24,7 @@
 //! | `shared_keys` | notices two rows of one source table that get the same key |
 //! | `orphans` | looks up the rows that other tables have under a key |
 //! | `references`, `doubts` | remember the rows that may have changed without events |
+//! | `child_index`, `removed_parents` | find the children and the grandchildren of deleted rows |
 //! | `changes` | applies the events of the logs |
 //! | `finder` | finds the rows that a topic deletes without showing their keys |
 //! | `rewrite` | empties the table of a topic, or removes its excluded fields |
@@ -35,7 +37,7 @@
 //! | `marks` | proves the age of the sources |
 //! | `rounds` | reads rows so that they can be compared while the logs flow |
 //! | `inquiry` | resolves doubts |
-//! | `sweep` | schedules and runs copies, repairs and verifications |
+//! | `sweep` | schedules and runs copies, updates, repairs and verifications |
 //!
 //! Invariants
 //! - A batch begins only when all ranges have their parts of the one before. So the runner, which is the only writer,
@@ -43,10 +45,12 @@
 //! - A range gets an event only if its cursor lacks it.
 //! - The plan with the greatest sequence number names every table that needs a copy. No mark flows while it names one.
 //! - It also names every table with an unresolved doubt from an event that some range has passed.
-//! - The cut of a range contains all changes that its mark promises.
+//! - The cut of a table contains all changes that its mark promises, also those of the other tables that got this cut.
+//! - A table that waits for its source is stale, and gets no rows.
 
 mod budget;
 mod changes;
+mod child_index;
 mod compare;
 mod cuts;
 mod definition;
@@ -62,6 +66,7 @@ mod position;
 mod ranges;
 mod recent;
 mod references;
+mod removed_parents;
 mod rewrite;
 mod rounds;
 mod schemas;
@@ -72,6 +77,7 @@ mod stream;
 mod suitability;
 mod sweep;
 mod unfinished;
+mod views;
 mod writer;
 mod written;
 
@@ -104,6 +110,7 @@ pub async fn run(
         biased;
         failed = marks::keep_marking(&link) => failed,
         Some(failed) = sweeps.next(), if link.servers.have_tables() => failed,
+        failed = views::keep_watching(&link), if link.servers.have_tables() => failed,
         failed = stream::keep_following(&link, logs) => failed,
     }
 }
@@ -119,7 +126,7 @@ pub async fn check(sources: &dyn Sources, context: &Context) -> Result<(), Failu
     let parts: Vec<PartSources> = (0..schemas.len()).map(|index| PartSources::new(&servers, index)).collect();
     let with_schemas = parts.iter().zip(schemas.iter().map(|schemas| &**schemas));
     for (sources, schemas) in with_schemas.clone() {
-        suitability::check_new(sources, schemas)?;
+        suitability::check_new(sources, schemas).map_err(Failure::stop)?;
         suitability::warn(sources, schemas);
     }
     suitability::check_servers(with_schemas)

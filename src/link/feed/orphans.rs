@@ -20,9 +20,16 @@ impl FeedWriter<'_> {
             let Some(schema) = &schemas[table] else { continue };
             let server = self.sources.server_of(table);
             let applied = self.position.cursors[server].union(&self.ahead[server]);
-            self.sources.servers.wait_until_visible(server, &applied).await?;
+            let look_up = async {
+                self.sources.wait_until_visible(server, &applied).await?;
+                self.sources.look_up(table, schema, keys.values().collect()).await
+            };
 
-            let LookedUp { mut rows, unknown } = self.sources.look_up(table, schema, keys.values().collect()).await?;
+            // The batch cannot wait for a table, so a copy brings the rows that the link cannot read now.
+            let LookedUp { mut rows, unknown } = match look_up.await {
+                Err(failure) if failure.is_of_table => LookedUp { unknown: vec![0], ..LookedUp::default() },
+                found => found?,
+            };
             if !unknown.is_empty() {
                 self.position.plan.make_stale(table, CopyCause::Other);
                 self.batch.removes_marks = true;

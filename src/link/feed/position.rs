@@ -2,6 +2,8 @@
 //!
 //! A table of a source has the number `server * names + name`, by the order of `from.connections` and `from.tables`.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 use trivet_base::types::{Timestamp, hex_bytes};
 
@@ -94,6 +96,21 @@ pub struct FeedPlan {
     /// For a topic: whether stored documents may have fields that the link excludes now.
     #[serde(skip_serializing_if = "is_default")]
     pub may_have_excluded_fields: bool,
+    /// Whether the names in the definition of a new table have yet to match its source.
+    #[serde(skip_serializing_if = "is_default")]
+    pub is_unchecked: bool,
+    /// Whether the documents have other fields than their source, and no repair has begun since.
+    #[serde(skip_serializing_if = "is_default")]
+    pub needs_update: bool,
+    /// The fields that documents may lack until that repair has ended.
+    #[serde(skip_serializing_if = "is_default")]
+    pub new_fields: BTreeSet<String>,
+    /// The last cut of the table. Zero if it gets none.
+    #[serde(skip_serializing_if = "is_default")]
+    pub cut: Timestamp,
+    /// The table has been whole at all cuts of the link from this one on. Zero if it was not whole at the last one.
+    #[serde(skip_serializing_if = "is_default")]
+    pub whole_since: Timestamp,
     /// Whether this start is the first one for the table.
     #[serde(skip)]
     pub is_first: bool,
@@ -136,6 +153,8 @@ pub enum CopyCause {
     Statement,
     /// Doubts cover a whole table.
     Doubt,
+    /// The documents have other fields than their source.
+    Fields,
     /// Any other cause, or one that only another release knows.
     #[default]
     #[serde(other)]
@@ -155,6 +174,7 @@ impl CopyCause {
             CopyCause::DroppedTable => "a source table was dropped",
             CopyCause::Statement => "the log lacks changes, as after TRUNCATE, ALTER TABLE or a crash",
             CopyCause::Doubt => "the log lacks rows or values, such as those that a foreign key has changed",
+            CopyCause::Fields => "its documents get other fields, while it stays up to date",
             CopyCause::Other => "the table may differ from its source",
         }
     }
@@ -200,6 +220,9 @@ pub struct Sweep {
     /// The progress that the status shows.
     #[serde(default, skip_serializing_if = "is_default")]
     pub tally: SweepTally,
+    /// Whether it gives the documents their present fields. A runner of version 0.5 continues it as a regular repair.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub is_update: bool,
 }
 
 /// Where a sweep continues. It first reads the rows of the sources, and then looks up Trivet's keys.
@@ -218,6 +241,11 @@ impl FeedPlan {
     /// Whether the table has all rows, as far as the logs are applied.
     pub fn is_complete(&self) -> bool {
         self.stale.is_empty() && self.copy.is_none()
+    }
+
+    /// Whether documents may have other fields than their source, although their values are right.
+    pub fn is_updating(&self) -> bool {
+        self.needs_update || self.repair.as_ref().is_some_and(|repair| repair.is_update)
     }
 
     /// Notes that a table needs a new copy. Running sweeps skip it.

@@ -59,6 +59,8 @@ pub struct ClaimedRanges {
     pub marks: Versions,
     /// The cut that the next feeds carry. `None` if the table gets no cuts.
     pub cut: Option<TableCut>,
+    /// The last cut that all ranges are known to have.
+    pub stored_cut: Timestamp,
     /// Whether a view with cuts reads the table, by the answers to the last batch without rows.
     pub needs_cuts: bool,
     /// The number of batches with rows so far.
@@ -91,6 +93,7 @@ impl ClaimedRanges {
             versions: Versions::new(),
             marks: Versions::new(),
             cut: context.link.topic().is_none().then(TableCut::default),
+            stored_cut: Timestamp::ZERO,
             needs_cuts: false,
             batches: 0,
             newest: Timestamp::ZERO,

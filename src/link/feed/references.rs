@@ -21,7 +21,8 @@ const UNKNOWN: &str = "\0";
 #[derive(Clone, Default)]
 pub struct References(BTreeMap<ForeignKey, BTreeSet<Vec<String>>>);
 
-type ForeignKey = (Arc<[String]>, bool);
+/// The columns of a foreign key in its child table, and whether their values are exact.
+pub type ForeignKey = (Arc<[String]>, bool);
 
 impl References {
     /// Adds a parent. Returns false if any row may refer to it.
@@ -31,12 +32,19 @@ impl References {
         true
     }
 
+    /// Adds further parents.
+    pub fn extend(&mut self, other: References) {
+        other.0.into_iter().for_each(|(key, parents)| self.0.entry(key).or_default().extend(parents));
+    }
+
+    /// Each foreign key with the values of its parents.
+    pub fn by_key(&self) -> impl Iterator<Item = (&ForeignKey, &BTreeSet<Vec<String>>)> {
+        self.0.iter()
+    }
+
     /// Whether a document may refer to one of the parents. It may if it omits a column of the foreign key.
     pub fn may_match(&self, document: &[u8]) -> bool {
-        self.0.iter().any(|((columns, is_exact), parents)| {
-            let values = fields(document, columns).and_then(|values| comparable(values, *is_exact));
-            values.is_none_or(|values| parents.contains(&values))
-        })
+        self.0.iter().any(|(key, parents)| values_of(document, key).is_none_or(|values| parents.contains(&values)))
     }
 
     /// Prefixes that cover the keys of all children, and that the table can read cheaply. `None` if there are none.
@@ -57,6 +65,11 @@ impl References {
         }
         Some(prefixes)
     }
+}
+
+/// The values by which a document refers to its parent. `None` if it may refer to any.
+pub fn values_of(document: &[u8], (columns, is_exact): &ForeignKey) -> Option<Vec<String>> {
+    comparable(fields(document, columns)?, *is_exact)
 }
 
 /// Normalizes values, so that they are equal whenever a database may call them equal. `None` if that is impossible.

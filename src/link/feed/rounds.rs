@@ -86,6 +86,7 @@ impl<'a, 'link> SweepRound<'a, 'link> {
                 return Ok(None);
             }
 
+            writer.delay = None;
             let changed = self.forget_changed_bad_rows(&writer.recent);
             writer.check_bad_rows(&self.findings, tally).await?;
             for (table, key) in self.unknown.iter().filter(|(table, key)| !changed.contains(*table, key.as_bytes())) {
@@ -120,7 +121,7 @@ impl<'a, 'link> SweepRound<'a, 'link> {
     async fn open(&mut self, table: usize) -> Result<(), Failure> {
         let server = self.feeder.sources.server_of(table);
         if let Some(applied) = self.unread[server].take().filter(|_| !planted::is(Bug::SweepBeforeVisible)) {
-            self.feeder.sources.servers.wait_until_visible(server, &applied).await?;
+            self.feeder.sources.wait_until_visible(server, &applied).await?;
         }
         Ok(())
     }

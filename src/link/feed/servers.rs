@@ -80,14 +80,7 @@ impl Servers {
         self.sources[server].tables().expect("only links from databases name tables")
     }
 
-    /// Waits until new reads of a database see this part of its log.
-    pub async fn wait_until_visible(&self, server: usize, applied: &Cursor) -> Result<(), Failure> {
-        self.named(server, self.tables(server).wait_until_visible(applied)).await?;
-        self.context().error.clear();
-        Ok(())
-    }
-
-    /// Reads the schemas of each part. Stops the link if a key cannot identify the rows of its table.
+    /// Reads the schemas of each part. A table whose rows the key cannot identify gets an obstacle.
     pub async fn describe(&self) -> Result<Vec<Arc<Schemas>>, Failure> {
         let calls = self.sources.iter().filter_map(|source| Some(source.tables()?.describe())).collect();
         let by_server = self.all(calls).await?;
@@ -95,9 +88,12 @@ impl Servers {
         let mut by_part = vec![Schemas::new(); self.parts().len()];
         for (scope, schemas) in self.scopes.iter().zip(by_server) {
             assert_eq!(schemas.len(), scope.tables.len(), "a source describes each table of its scope");
-            for (table, schema) in schemas.into_iter().enumerate() {
-                if let Some(schema) = schema.as_ref().filter(|schema| schema.obstacle.is_none()) {
-                    check_key(scope, table, schema).map_err(|failure| failure.at(&scope.connection))?;
+            for (table, mut schema) in schemas.into_iter().enumerate() {
+                if let Some(schema) = schema.as_mut().filter(|schema| schema.obstacle.is_none()) {
+                    schema.obstacle = check_key(scope, table, schema).err().map(|it| it.at(&scope.connection).text);
+                    if !scope.part(table).included.is_empty() {
+                        schema.columns = schema.layout.names().cloned().collect();
+                    }
                 }
                 by_part[scope.part_of(table)].push(schema);
             }
@@ -156,6 +152,14 @@ impl PartSources {
     pub fn origins(&self) -> Vec<String> {
         let of_server = |scope: &Scope| self.part().tables.clone().map(|name| scope.origin(name)).collect::<Vec<_>>();
         self.servers.scopes.iter().flat_map(of_server).collect()
+    }
+
+    /// Waits until new reads of this part's tables on a server see this part of its log.
+    pub async fn wait_until_visible(&self, server: usize, applied: &Cursor) -> Result<(), Failure> {
+        let wait = self.servers.tables(server).wait_until_visible(self.part().tables.clone(), applied);
+        self.servers.named(server, wait).await?;
+        self.servers.context().error.clear();
+        Ok(())
     }
 
     /// Reads the next chunk of a table from its server, as [`Tables::read`] does.

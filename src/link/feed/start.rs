@@ -17,10 +17,11 @@ use super::position::{CopyCause, FedDefinition, FeedPlan, FeedPosition};
 use super::ranges::ClaimedRanges;
 use super::servers::{PartSources, Schemas, Servers};
 use super::suitability;
+use super::views::LinkedViews;
 use super::writer::FeedWriter;
 use super::written::WrittenKeys;
 use crate::context::{Context, Failure};
-use crate::progress::Saver;
+use crate::progress::{SavedTable, Saver};
 use crate::source::{Cursor, Log, Scope, Sources};
 
 /// A claimed table, with what its ranges have stored.
@@ -75,20 +76,35 @@ pub async fn start<'a>(
     for part in scopes[0].parts.iter() {
         let saved = saver.progress.lock().fed.saved(part.link.table());
         claims.push(claim(client, Context { link: part.link.clone(), ..context.clone() }, saved.is_some(), requests));
-        *part.exclusions.lock() = saved.unwrap_or_default();
+
+        let SavedTable { exclusions, columns } = saved.unwrap_or_default();
+        *part.exclusions.lock() = exclusions;
+        *part.columns.lock() = columns;
     }
     let mut claimed = try_join_all(claims).await?;
 
     let servers = Servers::connect(sources, scopes).await?;
     let parts: Vec<PartSources> = (0..claimed.len()).map(|index| PartSources::new(&servers, index)).collect();
     let schemas = servers.describe().await?;
+
+    // A new link must be right as a whole. In a running one, only the unsuitable table waits.
+    if servers.have_tables() && claimed.iter().all(|table| table.plan.generation == 0) {
+        let with_schemas = parts.iter().zip(schemas.iter().map(|schemas| &**schemas));
+        with_schemas
+            .clone()
+            .try_for_each(|(part, schemas)| suitability::check_new(part, schemas))
+            .map_err(Failure::stop)?;
+        suitability::check_servers(with_schemas)?;
+    }
     for ((table, sources), schemas) in claimed.iter_mut().zip(&parts).zip(&schemas) {
         if table.resumed.is_none() {
             table.plan = new_plan(table, sources, schemas, requests).await?;
         }
     }
-    if servers.have_tables() && claimed.iter().all(|table| table.plan.is_first) {
-        suitability::check_servers(parts.iter().zip(schemas.iter().map(|schemas| &**schemas)))?;
+
+    let mut views = LinkedViews::default();
+    if servers.have_tables() {
+        views.refresh(client, &context.name).await?;
     }
 
     // One log serves all tables, so it opens at the oldest position of any range.
@@ -112,17 +128,19 @@ pub async fn start<'a>(
         let written = is_empty.then(|| first_copy.get_or_insert_with(WrittenKeys::none).for_table(sources.index));
         let mut writer = open_writer(table, sources, schemas, &joining, saver, requests);
         writer.written = written;
+        writer.views = views.of_table(writer.table.name());
+        writer.note_first_schemas();
         writers.push(writer);
     }
     try_join_all(writers.iter_mut().map(FeedWriter::flush_all).collect::<Vec<_>>()).await?;
 
     // From now on, the sources discard the log that a removed table would need.
-    saver.progress.lock().note_exclusions(servers.parts());
+    saver.progress.lock().note_columns(servers.parts());
     saver.save().await?;
     for writer in &mut writers {
         writer.remove_excluded_fields().await?;
     }
-    Ok((StartedLink::new(client, context, writers), logs))
+    Ok((StartedLink::new(client, context, writers, views), logs))
 }
 
 /// Claims a table. `is_member` says that the link has fed the table until now. Otherwise its stored plan is outdated.
@@ -176,15 +194,16 @@ async fn new_plan(
             && !sources.servers.have_tables()
             && !claimed.context.link.to.exclude.is_empty(),
         is_first: former.generation == 0,
+        is_unchecked: former.is_unchecked,
+        cut: former.cut,
         ..FeedPlan::default()
     };
     if former.generation > 0 || !sources.servers.have_tables() {
         return Ok(plan);
     }
 
-    suitability::check_new(sources, schemas)?;
     plan.largest = largest_document(claimed).await?;
-    Ok(FeedPlan { was_empty: plan.largest == 0, ..plan })
+    Ok(FeedPlan { was_empty: plan.largest == 0, is_unchecked: true, ..plan })
 }
 
 /// The size of the largest document of a new table. Stops the link if a client has written one.
@@ -207,7 +226,7 @@ async fn largest_document(ClaimedTable { context, table, .. }: &ClaimedTable) ->
     Ok(largest)
 }
 
-/// The writer of a table, with the present definition and schemas in its plan. If it cannot resume, it begins at `joining`.
+/// The writer of a table, with the present definition in its plan. If it cannot resume, it begins at `joining`.
 fn open_writer<'a>(
     claimed: ClaimedTable,
     sources: PartSources,
@@ -234,7 +253,6 @@ fn open_writer<'a>(
     let position = FeedPosition { cursors: cursors.all, plan };
     let mut writer = FeedWriter::new(context, saver, table, ranges, sources, schemas, position);
     writer.ahead = cursors.some;
-    writer.note_first_schemas();
     if begins {
         // The copy finds the rows that are still bad.
         saver.progress.lock().letters.retain(|letter| letter.table != writer.letter_table);

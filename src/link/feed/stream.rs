@@ -100,15 +100,20 @@ fn distribute(scope: &Scope, events: Events) -> Vec<Events> {
         for (part, events) in scope.parts.iter().zip(&mut by_part) {
             let first = part.tables.start;
             let own = match &mut kind {
-                Some(EventKind::Changed { table, .. } | EventKind::Cascaded { table, .. })
-                    if part.tables.contains(table) =>
-                {
+                Some(
+                    EventKind::Changed { table, .. } | EventKind::Cascaded { table, .. } | EventKind::Reshaped(table),
+                ) if part.tables.contains(table) => {
                     *table -= first;
                     kind.take()
                 }
                 Some(EventKind::Altered(tables)) => {
                     let own = tables.iter().filter(|table| part.tables.contains(table));
                     Some(EventKind::Altered(own.map(|table| table - first).collect()))
+                }
+                Some(EventKind::Descended(key))
+                    if part.tables.contains(&key.parent) || part.tables.contains(&key.child) =>
+                {
+                    Some(EventKind::Descended(key.clone()))
                 }
                 _ => None,
             };

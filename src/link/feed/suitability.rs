@@ -1,15 +1,17 @@
 //! Checks the tables of the sources against the definition of a link.
 
+use std::collections::BTreeSet;
+
 use trivet_base::types::Template;
 
 use super::servers::{PartSources, Schemas, obstacles};
 use crate::context::Failure;
 use crate::source::{Schema, Scope, Shape};
 
-/// A warning names at most this many tables.
+/// A warning or a refusal names at most this many tables.
 const SHOWN_TABLES_MAX: usize = 3;
 
-/// Stops the link unless its key identifies the rows of a table.
+/// Fails unless the link's key identifies the rows of a table.
 pub fn check_key(scope: &Scope, table: usize, schema: &Schema) -> Result<(), Failure> {
     let name = &scope.tables[table];
     Shape::new(scope, table, schema.columns.clone())?;
@@ -31,27 +33,28 @@ pub fn check_key(scope: &Scope, table: usize, schema: &Schema) -> Result<(), Fai
 
 /// Refuses the names of a new part that match nothing, because they are probably misspelled. A range such as `{01..12}`
 /// may name tables that do not exist yet.
-pub fn check_new(sources: &PartSources, schemas: &Schemas) -> Result<(), Failure> {
+pub fn check_new(sources: &PartSources, schemas: &Schemas) -> Result<(), String> {
     let link = &sources.part().link;
-    let stop = |text: String| Failure::stop(sources.servers.context().link.about_part(link, &text));
+    let about_part = |text: String| sources.servers.context().link.about_part(link, &text);
     let advice = "correct `from.tables`, which takes groups such as {0..63} but no wildcards, or grant the user the right to read";
 
     let absent = absent_names(sources, schemas);
     let has_range = link.from.tables.as_deref().is_some_and(|pattern| pattern.contains(".."));
     if let Some(name) = absent.first().filter(|_| !has_range || absent.len() == sources.names) {
-        return Err(stop(format!("no connection has the table {name}: {advice} it")));
+        return Err(about_part(format!("no connection has the table {name}: {advice} it")));
     }
 
     match unknown_exclusions(sources, schemas).first() {
-        Some(name) => Err(stop(format!("no table has the column '{name}': correct `to.exclude`"))),
+        Some(name) => Err(about_part(format!("no table has the column '{name}': correct `to.exclude`"))),
         None => Ok(()),
     }
 }
 
 /// Refuses a new link with a table that it cannot copy, or with a server that has no table of any part.
 pub fn check_servers<'a>(parts: impl Iterator<Item = (&'a PartSources, &'a Schemas)> + Clone) -> Result<(), Failure> {
-    if let Some((_, obstacle)) = parts.clone().flat_map(|(_, schemas)| obstacles(schemas)).next() {
-        return Err(Failure::stop(obstacle.to_owned()));
+    let causes: BTreeSet<&str> = parts.clone().flat_map(|(_, schemas)| obstacles(schemas)).map(|(_, it)| it).collect();
+    if !causes.is_empty() {
+        return Err(Failure::stop(Vec::from_iter(causes.into_iter().take(SHOWN_TABLES_MAX)).join("\n")));
     }
 
     let Some((first, _)) = parts.clone().next() else { return Ok(()) };
@@ -93,6 +96,11 @@ pub fn warn(sources: &PartSources, schemas: &Schemas) {
     for name in unknown_exclusions(sources, schemas).into_iter().filter(|name| !is_renamed(name)) {
         warnings.push(format!("no table has the column '{name}', which `to.exclude` names: check its spelling"));
     }
+    for name in unknown_columns(&part.included, schemas) {
+        warnings.push(format!(
+            "no table has the column '{name}', which `include` names: the link copies it when it appears"
+        ));
+    }
 
     let context = sources.servers.context();
     let about_part = |text: &String| context.link.about_part(&part.link, text);
@@ -107,9 +115,13 @@ fn absent_names(sources: &PartSources, schemas: &Schemas) -> Vec<String> {
 }
 
 fn unknown_exclusions<'a>(sources: &'a PartSources, schemas: &Schemas) -> Vec<&'a str> {
+    unknown_columns(&sources.part().link.to.exclude, schemas)
+}
+
+fn unknown_columns<'a>(names: impl IntoIterator<Item = &'a String>, schemas: &Schemas) -> Vec<&'a str> {
     let columns = || schemas.iter().flatten().flat_map(|schema| &schema.columns);
     let is_unknown = |name: &&String| {
         columns().next().is_some() && !columns().any(|column| column.to_lowercase() == name.to_lowercase())
     };
-    sources.part().link.to.exclude.iter().filter(is_unknown).map(String::as_str).collect()
+    names.into_iter().filter(is_unknown).map(String::as_str).collect()
 }

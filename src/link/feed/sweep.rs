@@ -6,15 +6,16 @@
 //! | copy | the stale ones | yes; no marks flow | yes |
 //! | inquiry | the doubted rows | yes; later marks wait | it begins again |
 //! | requested repair | all | yes | yes |
+//! | update, after a migration | all | yes, at half speed | yes |
 //! | verification | all | no | no |
 //! | regular repair | all | yes, slowly | yes |
 
 use std::convert::Infallible;
 use std::time::Duration;
 
-use futures::future::try_join;
+use futures::future::join;
 use tokio::sync::SemaphorePermit;
-use trivet_base::runtime::sleep;
+use trivet_base::runtime::{Instant, sleep};
 use trivet_base::types::{Timestamp, Verification};
 
 use super::feeder::{Feeder, StartedLink};
@@ -31,6 +32,10 @@ const TURN_MAX: Duration = Duration::from_secs(5);
 /// A regular repair pauses this many times as long as it works, up to the maximum.
 const SLOW_PAUSE_FACTOR: u32 = 9;
 const SLOW_PAUSE_MAX: Duration = Duration::from_secs(2);
+/// An update pauses as long as it works, so that the logs and the views keep up.
+const UPDATE_PAUSE_FACTOR: u32 = 1;
+/// The pause before a table repeats a read that has failed, for example because of a lock.
+const RETRY_PAUSE: Duration = Duration::from_secs(1);
 /// A copy asks for the sizes of at most this many tables. Otherwise it states no estimate.
 const ESTIMATES_MAX: usize = 256;
 
@@ -40,6 +45,8 @@ enum SweepKind {
     Copy,
     /// A repair that serves this number of requests.
     Requested(u64),
+    /// A repair that gives the documents their present fields.
+    Update,
     Regular,
 }
 
@@ -61,47 +68,89 @@ enum DueWork {
     Nothing,
 }
 
-/// Runs each sweep of a table that becomes due.
+/// Runs each sweep of a table that becomes due. If its source table cannot be read, only this table waits.
 pub async fn keep_sweeping(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<Infallible, Failure> {
-    let clock = &link.context.clock;
-    let mut slow_until = clock.now();
+    let mut slow_until = link.context.clock.now();
     loop {
         let is_doubted = {
             let writer = feeder.writer.lock().await;
             writer.doubts.are_open() && writer.position.plan.is_complete()
         };
-        if is_doubted {
-            inquire(link, feeder).await?;
+        if is_doubted && !has_succeeded(link, feeder, inquire(link, feeder).await.map(drop), true).await? {
+            continue;
         }
 
-        let began = clock.now();
-        match due(feeder).await {
-            DueWork::Obstacle => {
-                feeder.accept_dropped_tables().await?;
-                sleep(IDLE_EVERY).await;
-            }
-            DueWork::Sweep(SweepKind::Regular) if began < slow_until => sleep(IDLE_EVERY.min(slow_until - began)).await,
-            DueWork::Sweep(SweepKind::Regular) => {
-                sweep(link, feeder, SweepKind::Regular).await?;
-                slow_until = clock.now() + SLOW_PAUSE_MAX.min((clock.now() - began) * SLOW_PAUSE_FACTOR);
-            }
-            DueWork::Sweep(kind) => sweep(link, feeder, kind).await?,
-            DueWork::Verification => verify(link, feeder).await?,
-            DueWork::Nothing => sleep(IDLE_EVERY).await,
-        }
+        let work = due(feeder).await;
+        let is_awaited = !matches!(work, DueWork::Sweep(SweepKind::Regular));
+        has_succeeded(link, feeder, perform(link, feeder, work, &mut slow_until).await, is_awaited).await?;
     }
+}
+
+/// Pauses after a failure of the table. The status shows that failure if somebody waits for the work.
+async fn has_succeeded(
+    link: &StartedLink<'_>,
+    feeder: &Feeder<'_>,
+    outcome: Result<(), Failure>,
+    is_awaited: bool,
+) -> Result<bool, Failure> {
+    let delay = match outcome {
+        Err(failure) if failure.is_of_table => Some(failure.text),
+        outcome => outcome.map(|()| None)?,
+    };
+    let has_failed = delay.is_some();
+    feeder.writer.lock().await.delay = delay.filter(|_| is_awaited);
+
+    if has_failed {
+        link.refresh_schemas().await?;
+        sleep(RETRY_PAUSE).await;
+    }
+    Ok(!has_failed)
+}
+
+/// Does a part of the work. Slow sweeps pause until `slow_until`.
+async fn perform(
+    link: &StartedLink<'_>,
+    feeder: &Feeder<'_>,
+    work: DueWork,
+    slow_until: &mut Instant,
+) -> Result<(), Failure> {
+    let clock = &link.context.clock;
+    let began = clock.now();
+    match work {
+        DueWork::Obstacle => {
+            feeder.accept_dropped_tables().await?;
+            sleep(IDLE_EVERY).await;
+        }
+        DueWork::Sweep(SweepKind::Regular | SweepKind::Update) if began < *slow_until => {
+            sleep(IDLE_EVERY.min(*slow_until - began)).await;
+        }
+        DueWork::Sweep(kind @ (SweepKind::Regular | SweepKind::Update)) => {
+            sweep(link, feeder, kind).await?;
+            let factor = if kind == SweepKind::Update { UPDATE_PAUSE_FACTOR } else { SLOW_PAUSE_FACTOR };
+            *slow_until = clock.now() + SLOW_PAUSE_MAX.min((clock.now() - began) * factor);
+        }
+        DueWork::Sweep(kind) => sweep(link, feeder, kind).await?,
+        DueWork::Verification => verify(link, feeder).await?,
+        DueWork::Nothing => sleep(IDLE_EVERY).await,
+    }
+    Ok(())
 }
 
 async fn due(feeder: &Feeder<'_>) -> DueWork {
     let writer = feeder.writer.lock().await;
     let plan = &writer.position.plan;
-    let progress = feeder.saver.progress.lock();
+    let mut progress = feeder.saver.progress.lock();
+    if writer.obstacle().is_some() {
+        progress.skip_table(feeder.sources.index);
+        return DueWork::Obstacle;
+    }
+    progress.stop_skipping_table(feeder.sources.index);
 
     let idle = Duration::from_millis(writer.ranges.newest.millis().saturating_sub(plan.swept.millis()));
     match progress.table_needs_retry(feeder.sources.index) {
-        _ if writer.obstacle().is_some() => DueWork::Obstacle,
         _ if !plan.is_complete() => DueWork::Sweep(SweepKind::Copy),
         Some(retries) => DueWork::Sweep(SweepKind::Requested(retries)),
+        None if plan.is_updating() => DueWork::Sweep(SweepKind::Update),
         None if progress.table_needs_verification(feeder.sources.index) => DueWork::Verification,
         None if plan.repair.is_some() || idle >= feeder.context.link.sweep_every() => {
             DueWork::Sweep(SweepKind::Regular)
@@ -156,10 +205,31 @@ async fn begin(link: &StartedLink<'_>, feeder: &Feeder<'_>, kind: SweepKind) -> 
         writer.doubts.forget_rows(&plan.stale);
     }
 
+    // A sweep of all tables gives each document its present fields.
+    let covers_all = kind != SweepKind::Copy || plan.present.iter().all(|table| plan.stale.contains(table));
+    let is_update = covers_all && plan.is_updating();
+    if is_update {
+        plan.needs_update = false;
+        plan.repair = None;
+    }
+    if kind == SweepKind::Update {
+        tracing::info!(
+            link = feeder.context.name,
+            table = writer.table.name(),
+            "the link updates the documents of a table"
+        );
+    }
+
     let tables = if kind == SweepKind::Copy { std::mem::take(&mut plan.stale) } else { all_tables(feeder) };
     let tally = SweepTally { estimate, ..SweepTally::default() };
-    let sweep =
-        Sweep { tables, began: writer.ranges.newest, retries: kind.retries(), step: SweepStep::Rows(0, None), tally };
+    let sweep = Sweep {
+        tables,
+        began: writer.ranges.newest,
+        retries: kind.retries(),
+        step: SweepStep::Rows(0, None),
+        tally,
+        is_update,
+    };
     *kind.slot(plan) = Some(sweep);
     Ok(())
 }
@@ -185,8 +255,9 @@ async fn sweep(link: &StartedLink<'_>, feeder: &Feeder<'_>, kind: SweepKind) -> 
     let _turn = take_turn(link).await;
     let turn_ends = link.context.clock.now() + TURN_MAX;
     let mut plan = feeder.writer.lock().await.position.plan.clone();
-    let running = kind.slot(&mut plan).take().filter(|sweep| sweep.retries >= kind.retries());
-    let Some(Sweep { tables, step, mut tally, .. }) = running else {
+    let has_missed_fields = kind != SweepKind::Copy && plan.needs_update;
+    let running = kind.slot(&mut plan).take().filter(|sweep| sweep.retries >= kind.retries() && !has_missed_fields);
+    let Some(Sweep { tables, step, mut tally, is_update, .. }) = running else {
         return begin(link, feeder, kind).await;
     };
 
@@ -194,7 +265,7 @@ async fn sweep(link: &StartedLink<'_>, feeder: &Feeder<'_>, kind: SweepKind) -> 
     let mut next = round.read(&tables, step).await?;
     loop {
         let must_yield = match kind {
-            SweepKind::Regular => true,
+            SweepKind::Regular | SweepKind::Update => true,
             SweepKind::Requested(_) if feeder.writer.lock().await.doubts.are_open() => true,
             _ => link.feeders.len() > 1 && link.context.clock.now() >= turn_ends,
         };
@@ -204,24 +275,24 @@ async fn sweep(link: &StartedLink<'_>, feeder: &Feeder<'_>, kind: SweepKind) -> 
             }
             let mut following = SweepRound::begin(feeder).await?;
             let later = following.read(&tables, next.clone()).await?;
-            Ok(Some((following, later)))
+            Ok::<_, Failure>(Some((following, later)))
         };
-        let (Some(corrected), following) = try_join(round.write(&plan.stale, &mut tally), read_ahead).await? else {
-            return Ok(());
-        };
+        // The writer survives a failure of the table, so that failure must not interrupt a write.
+        let (written, following) = join(round.write(&plan.stale, &mut tally), read_ahead).await;
+        let Some(corrected) = written? else { return Ok(()) };
 
         // Store the next step only after the write, so that a restart skips no rows.
         let mut writer = feeder.writer.lock().await;
         if writer.position.plan.stale != plan.stale {
             return Ok(());
         }
-        writer.position.plan.counts.mismatches += if kind == SweepKind::Copy { 0 } else { corrected };
+        writer.position.plan.counts.mismatches += if kind == SweepKind::Copy || is_update { 0 } else { corrected };
         let stored = kind.slot(&mut writer.position.plan).as_mut().expect("only this task ends a sweep");
         stored.step = next.clone();
         stored.tally = tally;
         drop(writer);
 
-        match following {
+        match following? {
             Some(following) => (round, next) = following,
             None if next == SweepStep::End => return end(feeder, kind).await,
             None => return Ok(()),
@@ -236,6 +307,9 @@ async fn end(feeder: &Feeder<'_>, kind: SweepKind) -> Result<(), Failure> {
     let sweep = kind.slot(plan).take().expect("only this task ends a sweep");
     if kind != SweepKind::Copy || plan.swept == Timestamp::ZERO {
         plan.swept = writer.ranges.newest;
+    }
+    if plan.is_complete() && !plan.is_updating() {
+        plan.new_fields.clear();
     }
     plan.was_empty = false;
     plan.has_asked = false;
@@ -255,7 +329,7 @@ async fn end(feeder: &Feeder<'_>, kind: SweepKind) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Compares all tables, and reports the result. Returns without one if a table becomes stale.
+/// Compares all tables, and reports the result. Returns without one if a table needs a copy or an update.
 async fn verify(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<(), Failure> {
     catch_up(link, feeder).await?;
     let tables = all_tables(feeder);
@@ -276,10 +350,11 @@ async fn verify(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<(), Failu
             }
         }
 
-        let writer = feeder.writer.lock().await;
-        if !writer.position.plan.is_complete() {
+        let mut writer = feeder.writer.lock().await;
+        if !writer.position.plan.is_complete() || writer.position.plan.is_updating() {
             return Ok(());
         }
+        writer.delay = None;
         if !round.forget_changed_bad_rows(&writer.recent).is_complete {
             // Rows without a key have no versions that would show which of them have changed.
             round.findings.retain(|finding| finding.key.valid().is_some());
@@ -290,7 +365,8 @@ async fn verify(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<(), Failu
     if result.differences() > 0 {
         link.refresh_schemas().await?;
     }
-    if feeder.writer.lock().await.position.plan.is_complete() {
+    let plan = &feeder.writer.lock().await.position.plan;
+    if plan.is_complete() && !plan.is_updating() {
         feeder.saver.progress.lock().table_verified(feeder.sources.index, result);
     }
     Ok(())

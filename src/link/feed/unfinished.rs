@@ -24,8 +24,9 @@ impl UnfinishedTransaction {
         for event in events {
             let Span { stream, start, end } = &event.span;
             let is_finished = if start >= end || !has_transactions(stream) {
-                // A cascade belongs to the transaction of the next event.
-                self.events.is_empty() && !matches!(event.kind, EventKind::Cascaded { .. })
+                // A cascade belongs to the next event that has a span. Outside a transaction, that event ends it.
+                let is_cascade = matches!(event.kind, EventKind::Cascaded { .. } | EventKind::Descended(_));
+                !is_cascade && (self.events.is_empty() || (start < end && self.number.is_none()))
             } else {
                 let Point(number, rows) = *end;
                 if rows > 0 && self.number.is_some_and(|former| former != number) {
@@ -76,6 +77,14 @@ mod tests {
         assert_eq!(held.add(events("log", &[(1, 1), (2, 0), (2, 1)])), events("log", &[(1, 1), (2, 0)]));
         assert_eq!(held.add(events("log", &[(2, 2), (9, 1)])), events("log", &[(2, 1), (2, 2), (9, 0)]));
         assert_eq!(held.add(events(COMMIT_STREAM, &[(9, 0)])), []);
+    }
+
+    #[test]
+    fn a_change_outside_the_log_waits_for_no_commit() {
+        let span = Span::until(&"@findings".into(), Point::default());
+        let mut finding = vec![Event { span, kind: EventKind::Cascaded { table: 0, parent: None } }];
+        finding.extend(events("@findings", &[(1, 1)]));
+        assert_eq!(UnfinishedTransaction::default().add(finding.clone()), finding);
     }
 
     #[test]

@@ -9,14 +9,17 @@ use trivet_base::types::{FEED_BYTES_MAX, FEED_ROWS_MAX, LinkCause, LinkCopy, OnB
 use trivet_client::Table;
 
 use super::budget;
+use super::child_index::ChildIndex;
 use super::doubts::Doubts;
 use super::finder::DeletionFinder;
 use super::origins::{KeyEdit, Origins};
-use super::position::{CopyCause, FeedCounts, FeedPosition, SweepTally};
+use super::position::{CopyCause, FeedCounts, FeedPosition, Sweep, SweepTally};
 use super::ranges::{ClaimedRanges, FeedBatch};
 use super::recent::RecentChanges;
+use super::removed_parents::RemovedParents;
 use super::servers::{PartSources, Schemas};
 use super::shared_keys::AmbiguousTemplate;
+use super::views::TableViews;
 use super::written::WrittenKeys;
 use crate::context::{Context, Failure};
 use crate::letters::{DeadLetter, LETTERS_MAX, letter_id};
@@ -63,6 +66,16 @@ pub struct FeedWriter<'a> {
     pub recent: RecentChanges,
     /// The rows that may have changed without events.
     pub doubts: Doubts,
+    /// Finds the rows that refer to a deleted parent.
+    pub child_index: ChildIndex,
+    /// The rows that cascades may have deleted, for the tables that refer to them.
+    pub removed_parents: RemovedParents,
+    /// How the views use the table.
+    pub views: TableViews,
+    /// Why the source tables do not fit the definition or the views, with the next step.
+    pub misfit: Option<String>,
+    /// Why the last read of a source table has failed, while the link repeats it.
+    pub delay: Option<String>,
     /// The progress of an inquiry that compares whole tables.
     pub inquiry: Option<SweepTally>,
     /// Since when a source table is missing.
@@ -105,6 +118,11 @@ impl<'a> FeedWriter<'a> {
             has_bad_row: false,
             recent: RecentChanges::default(),
             doubts,
+            child_index: ChildIndex::default(),
+            removed_parents: RemovedParents::default(),
+            views: TableViews::default(),
+            misfit: None,
+            delay: None,
             inquiry: None,
             missing_since: None,
         }
@@ -217,6 +235,9 @@ impl<'a> FeedWriter<'a> {
         if let (Some(finder), Some(document)) = (&mut self.finder, &edit.value) {
             finder.note(&key, document);
         }
+        if let Some(document) = &edit.value {
+            self.child_index.add(&key, document);
+        }
 
         self.batch.bytes += key.len() + length;
         self.batch.rows.insert(key, edit.value);
@@ -261,11 +282,12 @@ impl<'a> FeedWriter<'a> {
     fn report(&self) -> FeedReport {
         let plan = &self.position.plan;
         let FeedCounts { rows, mismatches, collisions } = plan.counts;
+        let tally_of = |sweep: &Option<Sweep>| sweep.as_ref().map(|sweep| sweep.tally).unwrap_or_default();
         let copying = match self.inquiry {
-            _ if !plan.is_complete() => {
-                Some((plan.cause.unwrap_or_default(), plan.copy.as_ref().map(|copy| copy.tally).unwrap_or_default()))
-            }
-            inquiry => inquiry.map(|tally| (CopyCause::Doubt, tally)),
+            _ if !plan.is_complete() => Some((plan.cause.unwrap_or_default(), tally_of(&plan.copy))),
+            Some(tally) => Some((CopyCause::Doubt, tally)),
+            None if plan.is_updating() => Some((CopyCause::Fields, tally_of(&plan.repair))),
+            None => self.delay.as_ref().map(|_| (CopyCause::Other, SweepTally::default())),
         };
 
         let copy = copying.map(|(cause, tally)| {
@@ -275,9 +297,10 @@ impl<'a> FeedWriter<'a> {
             copy.rows_read = tally.read;
             copy.rows_estimate = tally.estimate;
             copy.rows_checked = tally.checked;
+            copy.error = self.obstacle().or_else(|| self.delay.clone());
             copy
         });
-        FeedReport { rows, mismatches, collisions, is_complete: plan.is_complete(), copy, obstacle: self.obstacle() }
+        FeedReport { rows, mismatches, collisions, is_complete: plan.is_complete(), copy }
     }
 
     /// Gives all ranges the position and their marks.

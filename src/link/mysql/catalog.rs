@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 use mysql_async::Conn;
 use mysql_async::prelude::Queryable;
@@ -12,11 +13,11 @@ use parking_lot::Mutex;
 use trivet_base::types::SourceTable;
 
 use super::charset::Charsets;
-use super::connect::{failure, is_denied, quoted, within};
+use super::connect::{code, failure, is_denied, quoted, within};
 use super::filters::Filters;
 use super::gtid::Flavor;
 use super::server::Server;
-use super::session::{QUERY_TIMEOUT, answer, repeated, row, rows, texts};
+use super::session::{LOCKED, LONG_LOCK_WAIT, QUERY_TIMEOUT, SHORT_LOCK_WAIT, answer, repeated, row, rows, texts};
 use super::table::{MysqlTable, is_missing, quoted_table};
 use crate::context::Failure;
 use crate::source::Scope;
@@ -79,6 +80,8 @@ pub struct Catalog {
     /// For each table, the checksum at its last read. `None` requests another read.
     checksums: Mutex<Vec<Option<String>>>,
     tables: Mutex<Vec<Option<Arc<MysqlTable>>>>,
+    /// Whether it has read each definition once.
+    is_loaded: AtomicBool,
 }
 
 impl Catalog {
@@ -104,6 +107,7 @@ impl Catalog {
             conn: conn.into(),
             checksums: vec![None; scope.tables.len()].into(),
             tables: vec![None; scope.tables.len()].into(),
+            is_loaded: AtomicBool::new(false),
             scope,
         })
     }
@@ -120,14 +124,15 @@ impl Catalog {
 
     /// Notes that the link will never read some statements before the known definition of a table.
     pub fn note_gap(&self, index: usize) {
-        let Some(table) = self.table(index) else { return };
-        let part = &self.scope.parts[self.scope.part_of(index)];
+        let Some(table) = self.table(index).filter(|table| !table.columns.is_empty()) else { return };
+        let part = self.scope.part(index);
         let mut exclusions = part.exclusions.lock();
         exclusions.note(&part.link, &table.names(), self.scope.appends_columns);
         exclusions.note_gap();
     }
 
-    /// Reads the definitions that may have changed. Stops the link with all their problems.
+    /// Reads the definitions that may have changed. `link check` fails with all their problems. In a running link, each
+    /// table keeps its own.
     pub async fn refresh(&self) -> Result<(), Failure> {
         let mut conn = self.conn.lock().await;
         let mut problems = BTreeSet::new();
@@ -136,13 +141,16 @@ impl Catalog {
                 continue;
             }
 
-            // A table with a problem loses its checksum, so the next refresh reads it again.
-            let found = self.load(&mut conn, index).await;
-            if !found.as_ref().is_ok_and(Vec::is_empty) {
+            // A table that is locked or has a problem loses its checksum, so the next refresh reads it again.
+            let is_read = self.load(&mut conn, index).await.inspect_err(|_| self.invalidate(index))?;
+            let obstacle = self.table(index).and_then(|table| table.obstacle(&self.scope.tables[index]));
+            if !is_read || obstacle.is_some() {
                 self.invalidate(index);
             }
-            problems.extend(found?);
+            problems.extend(obstacle.filter(|_| self.scope.context.is_check()));
         }
+
+        self.is_loaded.store(true, Relaxed);
         if problems.is_empty() { Ok(()) } else { Err(Failure::stop(Vec::from_iter(problems).join("\n"))) }
     }
 
@@ -177,32 +185,35 @@ impl Catalog {
         self.scope.context.notes.set(&format!("connection {connection} {subject}"), warnings);
     }
 
-    /// Reads one definition, and returns its problems.
-    async fn load(&self, conn: &mut Conn, index: usize) -> Result<Vec<String>, Failure> {
+    /// Reads one definition. Returns false if DDL locks the table. The former definition then stays, because the log
+    /// names the columns of its rows.
+    async fn load(&self, conn: &mut Conn, index: usize) -> Result<bool, Failure> {
         let name = &self.scope.tables[index];
-        answer(conn.query_drop("BEGIN")).await?;
+        let may_skip = self.is_loaded.load(Relaxed);
+        answer(conn.query_drop(if may_skip { SHORT_LOCK_WAIT } else { LONG_LOCK_WAIT })).await?;
         let loaded =
             within(QUERY_TIMEOUT, MysqlTable::load(conn, self.flavor, &self.charsets, &self.scope, index)).await?;
-        answer(conn.query_drop("COMMIT")).await?;
-        // Without the right, the server does not reveal whether the table exists, or which columns the log will have.
-        if loaded.as_ref().is_err_and(is_denied) {
-            let grant = format!("GRANT SELECT ON {}.* TO {};", quoted(&name.schema), self.account);
-            return Ok(vec![format!(
-                "the user may not read all columns of the tables in {}: run\n{grant}",
-                name.schema
-            )]);
-        }
+        answer(conn.query_drop(LONG_LOCK_WAIT)).await?;
 
-        let table = loaded.map_err(failure)?;
-        let mut problems = table.as_ref().map_or(Vec::new(), |table| table.problems(name));
-        problems.extend(self.filters.lock().problem(&self.names, &name.schema).filter(|_| table.is_some()));
-        if self.scope.context.is_check() {
-            problems.extend(table.as_ref().and_then(|table| table.obstacle(name)));
-        }
-        if problems.is_empty() {
-            self.tables.lock()[index] = table.map(Arc::new);
-        }
-        Ok(problems)
+        let table = match loaded {
+            Ok(mut table) => {
+                table.problems = table.find_problems(name);
+                table.problems.extend(self.filters.lock().problem(&self.names, &name.schema));
+                Some(table)
+            }
+            Err(error) if is_missing(&error) => None,
+            Err(error) if may_skip && code(&error) == Some(LOCKED) => return Ok(false),
+            // Without the right, the server does not reveal whether the table exists, or which columns the log will have.
+            Err(error) if is_denied(&error) => {
+                let grant = format!("GRANT SELECT ON {}.* TO {};", quoted(&name.schema), self.account);
+                let problem =
+                    format!("the user may not read all columns of the tables in {}: run\n{grant}", name.schema);
+                Some(MysqlTable::unreadable(problem))
+            }
+            Err(error) => return Err(failure(error)),
+        };
+        self.tables.lock()[index] = table.map(Arc::new);
+        Ok(true)
     }
 
     async fn read_checksums(&self, conn: &mut Conn) -> Result<Vec<String>, Failure> {

@@ -9,10 +9,10 @@ use mysql_async::prelude::Queryable;
 use mysql_async::{Conn, Value};
 
 use super::catalog::Catalog;
-use super::connect::{code, failure, quoted, within};
+use super::connect::{code, failure, is_denied, quoted, within};
 use super::keys::{self, Condition};
-use super::session::{QUERY_TIMEOUT, unexpected};
-use super::table::{MysqlColumn, MysqlTable};
+use super::session::{LOCKED, QUERY_TIMEOUT, SHORT_LOCK_WAIT, answer, unexpected};
+use super::table::{MysqlColumn, MysqlTable, is_missing};
 use super::value::{INVALID, MysqlType};
 use crate::context::Failure;
 use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Chunk, Found, Shape, SourceRow};
@@ -21,8 +21,8 @@ use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Chunk, Found, Shape, Source
 const FIRST_ROWS: usize = 16;
 /// The values of keys in one query. MariaDB turns longer lists into subqueries.
 const LOOKUP_VALUES_MAX: usize = 500;
-/// The error for a column that has been dropped or renamed.
-const UNKNOWN_COLUMN: u16 = 1054;
+/// The errors for a column that has been dropped or renamed, and for a table that has just been rebuilt.
+const CHANGED_TABLE: [u16; 2] = [1054, 1412];
 
 /// Reads rows over one connection.
 pub struct Copier {
@@ -34,9 +34,10 @@ pub struct Copier {
 
 impl Copier {
     /// Reads the tables of this catalog.
-    pub fn new(catalog: Arc<Catalog>, conn: Conn) -> Copier {
+    pub async fn new(catalog: Arc<Catalog>, mut conn: Conn) -> Result<Copier, Failure> {
+        answer(conn.query_drop(SHORT_LOCK_WAIT)).await?;
         let limits = catalog.scope.parts.iter().map(|_| FIRST_ROWS.into()).collect();
-        Copier { catalog, conn: conn.into(), limits }
+        Ok(Copier { catalog, conn: conn.into(), limits })
     }
 
     /// Reads a chunk. It begins at the start of the table if the order of the keys has changed.
@@ -99,7 +100,7 @@ impl Copier {
         Ok(Found { rows, unknown })
     }
 
-    /// Runs a query for each condition, and repeats them once if DDL has removed one of their columns.
+    /// Runs a query for each condition.
     async fn select(
         &self,
         index: usize,
@@ -107,41 +108,46 @@ impl Copier {
         mut take: impl FnMut(&MysqlTable, &Shape, &[Value]),
     ) -> Result<(), Failure> {
         let scope = &self.catalog.scope;
+        let name = &scope.tables[index];
         let mut conn = self.conn.lock().await;
-        let mut may_repeat = true;
-        loop {
-            let missing = || Failure::restart(format!("the table {} is missing: restore it", scope.tables[index]));
-            let table = self.catalog.table(index).ok_or_else(missing)?;
-            if let Some(obstacle) = table.obstacle(&scope.tables[index]) {
-                return Err(Failure::restart(obstacle));
-            }
-            let shape = table.shape(scope, index)?;
-            let start = format!("SELECT {} FROM {} FORCE INDEX (PRIMARY)", columns(&table), table.quoted);
-
-            let mut outcome = Ok(());
-            for (condition, parameters) in conditions(&table) {
-                let run = async {
-                    let mut result = conn.exec_iter(format!("{start} WHERE {condition}"), parameters).await?;
-                    while let Some(row) = result.next().await? {
-                        let values: Vec<_> = row.unwrap_raw().into_iter().map(|it| it.unwrap_or(Value::NULL)).collect();
-                        take(&table, &shape, &values);
-                    }
-                    result.drop_result().await
-                };
-                outcome = within(QUERY_TIMEOUT, run).await?;
-                if outcome.is_err() {
-                    break;
-                }
-            }
-
-            // After DDL has removed a column, read the new definition and try once more.
-            match outcome {
-                Err(error) if may_repeat && code(&error) == Some(UNKNOWN_COLUMN) => may_repeat = false,
-                outcome => return outcome.map_err(failure),
-            }
-            self.catalog.invalidate(index);
-            self.catalog.refresh().await?;
+        let table = self.catalog.table(index).ok_or_else(|| self.changed(index))?;
+        if let Some(obstacle) = table.obstacle(name) {
+            return Err(Failure::of_table(obstacle));
         }
+
+        let shape = table.shape(scope, index).map_err(|misfit| Failure::of_table(misfit.text))?;
+        let start = format!("SELECT {} FROM {} FORCE INDEX (PRIMARY)", columns(&table), table.quoted);
+        for (condition, parameters) in conditions(&table) {
+            let run = async {
+                let mut result = conn.exec_iter(format!("{start} WHERE {condition}"), parameters).await?;
+                while let Some(row) = result.next().await? {
+                    let values: Vec<_> = row.unwrap_raw().into_iter().map(|it| it.unwrap_or(Value::NULL)).collect();
+                    take(&table, &shape, &values);
+                }
+                result.drop_result().await
+            };
+            within(QUERY_TIMEOUT, run).await?.map_err(|error| self.failure_of_read(index, error))?;
+        }
+        Ok(())
+    }
+
+    fn failure_of_read(&self, index: usize, error: mysql_async::Error) -> Failure {
+        let name = &self.catalog.scope.tables[index];
+        if code(&error) == Some(LOCKED) {
+            return Failure::of_table(format!(
+                "another session locks the table {name}: the link continues when that lock ends"
+            ));
+        }
+
+        let has_changed = code(&error).is_some_and(|code| CHANGED_TABLE.contains(&code));
+        if has_changed || is_missing(&error) || is_denied(&error) { self.changed(index) } else { failure(error) }
+    }
+
+    /// Makes the runner read the table's definition again, and then the rows.
+    fn changed(&self, index: usize) -> Failure {
+        self.catalog.invalidate(index);
+        let name = &self.catalog.scope.tables[index];
+        Failure::of_table(format!("{name} was changed or dropped while the link read it: the link tries again"))
     }
 }
 

@@ -69,8 +69,20 @@ pub struct Relation {
     pub key: ForeignKey,
     /// The linked tables in which a deletion changes only the rows that refer to the parent row.
     pub children: Vec<usize>,
+    /// The keys through which the deletion of these rows changes their own children, and so on.
+    pub descents: Vec<Descent>,
     /// The linked tables in which the key may change any row.
     pub reach: Reach,
+}
+
+/// A foreign key between two linked tables, along which the runner can follow deleted rows.
+pub struct Descent {
+    /// The index of the parent table.
+    pub parent: usize,
+    /// The index of the child table.
+    pub child: usize,
+    /// The key, as the child declares it.
+    pub key: ForeignKey,
 }
 
 /// The foreign keys of the linked tables and of their ancestors.
@@ -104,7 +116,11 @@ impl ForeignKeys {
             self.tables.insert(table, keys);
         }
 
-        self.compute_effects(&TableNameIndex::new(linked, true));
+        // The runner follows deleted rows only through a table of Trivet that has a single source.
+        let scope = &catalog.scope;
+        let has_one_server = scope.context.link.from.connections.len() == 1;
+        let is_alone = |table: usize| has_one_server && scope.part(table).tables.len() == 1;
+        self.compute_effects(&TableNameIndex::new(linked, true), &is_alone);
         catalog.warn("foreign keys", self.unreadable().map(|table| warning(catalog, table)).collect());
         self.note_filtered_parents(catalog);
         Ok(())
@@ -143,8 +159,10 @@ impl ForeignKeys {
 
     /// The linked tables that a change of any rows of a table can reach.
     pub fn descendants(&self, parent: &TableName) -> BTreeSet<usize> {
-        let tables =
-            |it: &'_ Relation| [&it.reach.on_delete | &it.reach.on_update, it.children.iter().copied().collect()];
+        let tables = |it: &'_ Relation| {
+            let children = it.children.iter().copied().chain(it.descents.iter().map(|descent| descent.child));
+            [&it.reach.on_delete | &it.reach.on_update, children.collect()]
+        };
         self.to(parent).iter().flat_map(tables).flatten().collect()
     }
 
@@ -163,8 +181,8 @@ impl ForeignKeys {
         self.tables.iter().filter(|(_, keys)| keys.is_none()).map(|(table, _)| table)
     }
 
-    fn compute_effects(&mut self, linked: &TableNameIndex) {
-        let mut graph = Graph { keys: HashMap::new(), linked };
+    fn compute_effects(&mut self, linked: &TableNameIndex, is_alone: &dyn Fn(usize) -> bool) {
+        let mut graph = Graph { keys: HashMap::new(), linked, is_alone };
         for key in self.tables.values().flatten().flatten() {
             graph.keys.entry(name_of(&key.parent)).or_default().push(key);
         }
@@ -196,6 +214,7 @@ fn warning(catalog: &Catalog, table: &SourceTable) -> String {
 struct Graph<'a> {
     keys: HashMap<TableName, Vec<&'a ForeignKey>>,
     linked: &'a TableNameIndex,
+    is_alone: &'a dyn Fn(usize) -> bool,
 }
 
 impl<'a> Graph<'a> {
@@ -208,11 +227,51 @@ impl<'a> Graph<'a> {
         }
 
         let mut children = Vec::new();
+        let mut descents = Vec::new();
         if let Some(change) = key.effect_of(RowChange::Deleted) {
-            reach.on_delete = self.reached(&key.child, change);
+            self.descend(&key.child, change, &mut descents, &mut reach.on_delete);
             children.extend(linked.iter().filter(|table| !reach.on_delete.contains(table)));
         }
-        Relation { key: key.clone(), children, reach }
+        Relation { key: key.clone(), children, descents, reach }
+    }
+
+    /// Follows a change of some rows of a table to its descendants. Those that the runner cannot find row by row join
+    /// `whole`.
+    fn descend(
+        &self,
+        table: &SourceTable,
+        change: RowChange<'a>,
+        found: &mut Vec<Descent>,
+        whole: &mut BTreeSet<usize>,
+    ) {
+        let parent = match self.linked.find(&table.schema, &table.name) {
+            &[parent] if change == RowChange::Deleted && (self.is_alone)(parent) && !self.is_own_ancestor(table) => {
+                parent
+            }
+            _ => return whole.extend(self.reached(table, change)),
+        };
+        if found.iter().any(|known| known.parent == parent) {
+            return;
+        }
+
+        for &key in self.keys.get(&name_of(table)).into_iter().flatten() {
+            let Some(effect) = key.effect_of(change) else { continue };
+            let children = self.linked.find(&key.child.schema, &key.child.name);
+            found.extend(children.iter().map(|&child| Descent { parent, child, key: key.clone() }));
+            self.descend(&key.child, effect, found, whole);
+        }
+    }
+
+    /// Whether foreign keys lead from a table back to itself. Its tables would then wait for each other.
+    fn is_own_ancestor(&self, table: &SourceTable) -> bool {
+        let start = name_of(table);
+        let mut seen = BTreeSet::new();
+        let mut waiting = vec![start.clone()];
+        while let Some(parent) = waiting.pop() {
+            let children = self.keys.get(&parent).into_iter().flatten().map(|key| name_of(&key.child));
+            waiting.extend(children.filter(|child| seen.insert(child.clone())));
+        }
+        seen.contains(&start)
     }
 
     /// The linked tables that a change of a row reaches through one key or more.
@@ -316,15 +375,18 @@ mod tests {
             keys.tables.insert(table(name), Some(parse(&table(name), &statement)));
         }
         keys.tables.insert(table("Users"), None);
-        keys.compute_effects(&TableNameIndex::new(&["orders", "items", "notes", "tree"].map(table), true));
+        keys.compute_effects(&TableNameIndex::new(&["orders", "items", "notes", "tree"].map(table), true), &|_| true);
 
         let effects = |parent: &str| {
-            let [Relation { children, reach, .. }] = keys.to(&table_name("s", parent)) else { panic!("{parent}") };
-            format!("{children:?} {:?} {:?}", reach.on_delete, reach.on_update)
+            let [Relation { children, descents, reach, .. }] = keys.to(&table_name("s", parent)) else {
+                panic!("{parent}")
+            };
+            let descents = Vec::from_iter(descents.iter().map(|descent| (descent.parent, descent.child)));
+            format!("{children:?} {descents:?} {:?} {:?}", reach.on_delete, reach.on_update)
         };
         assert_eq!(
             ["users", "orders", "items", "tree"].map(effects),
-            ["[0] {1} {}", "[1] {} {1}", "[2] {} {2}", "[] {3} {}"]
+            ["[0] [(0, 1)] {} {}", "[1] [] {} {1}", "[2] [] {} {2}", "[] [] {3} {}"]
         );
         assert!(keys.to(&table_name("s", "b")).is_empty());
         assert_eq!(keys.hidden, Reach { on_delete: [0, 1].into(), on_update: [].into() });

@@ -188,12 +188,18 @@ impl Server {
         self.rows("SHOW BINARY LOGS").await?.into_iter().map(numbered).collect()
     }
 
-    /// The transactions before a file. `None` if the file does not list them.
-    pub async fn logged_before(&self, file: &str) -> Result<Option<Cursor>, Failure> {
+    /// The type and the description of the events that begin a file. In MySQL, the last one begins its first transaction.
+    pub async fn first_events(&self, file: &str) -> Result<Vec<(String, String)>, Failure> {
         let events: Vec<[String; 6]> =
             self.rows(&format!("SHOW BINLOG EVENTS IN {} LIMIT 3", Value::from(file).as_sql(false))).await?;
-        let list = events.iter().find(|[_, _, kind, _, _, _]| kind == "Gtid_list" || kind == "Previous_gtids");
-        Ok(list.and_then(|[.., text]| self.flavor.parse(text.trim_matches(['[', ']']))))
+        Ok(events.into_iter().map(|[_, _, kind, _, _, text]| (kind, text)).collect())
+    }
+
+    /// The transactions before a file. `None` if the file does not list them.
+    pub async fn logged_before(&self, file: &str) -> Result<Option<Cursor>, Failure> {
+        let events = self.first_events(file).await?;
+        let list = events.iter().find(|(kind, _)| kind == "Gtid_list" || kind == "Previous_gtids");
+        Ok(list.and_then(|(_, text)| self.flavor.parse(text.trim_matches(['[', ']']))))
     }
 
     /// MariaDB's last GTID of each domain before a file.

@@ -11,6 +11,12 @@ use crate::context::Failure;
 
 /// The time for one query with its result.
 pub const QUERY_TIMEOUT: Duration = Duration::from_secs(60);
+/// Makes a session give up a locked table soon, because all tables share it. MySQL has no shorter time.
+pub const SHORT_LOCK_WAIT: &str = "SET lock_wait_timeout = 1";
+/// Restores the wait of [`SETTINGS`].
+pub const LONG_LOCK_WAIT: &str = "SET lock_wait_timeout = 50";
+/// The error after such a wait.
+pub const LOCKED: u16 = 1205;
 /// The protocol's limit. A row can be larger than the server's `max_allowed_packet`.
 const PACKET_BYTES_MAX: usize = 1 << 30;
 /// Texts arrive in the character set of their column, as in the log. Keys may have any date that a table can store.

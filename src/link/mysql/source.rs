@@ -1,5 +1,6 @@
 //! Offers one server to the runner.
 
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -45,7 +46,7 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
     }
 
     let warnings_due = catalog.scope.context.clock.now().into();
-    let copier = Copier::new(catalog.clone(), conn);
+    let copier = Copier::new(catalog.clone(), conn).await?;
     Ok(Box::new(MysqlSource { server, catalog, copier, watch: Arc::default(), known_tables, warnings_due }))
 }
 
@@ -83,7 +84,7 @@ impl Tables for MysqlSource {
         })
     }
 
-    fn wait_until_visible<'a>(&'a self, applied: &'a Cursor) -> Call<'a, ()> {
+    fn wait_until_visible<'a>(&'a self, _tables: Range<usize>, applied: &'a Cursor) -> Call<'a, ()> {
         Box::pin(self.server.wait_until_visible(applied))
     }
 
@@ -108,7 +109,7 @@ impl Tables for MysqlSource {
     }
 
     fn is_gone(&self, table: usize) -> Call<'_, bool> {
-        // Without the right to read a table, the refresh fails.
+        // Without the right to read a table, the catalog has it as unreadable.
         Box::pin(async move {
             self.catalog.invalidate(table);
             self.catalog.refresh().await?;

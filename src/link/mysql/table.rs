@@ -11,7 +11,7 @@ use super::session::texts;
 use super::tokens::{SqlToken, tokens};
 use super::value::MysqlType;
 use crate::context::Failure;
-use crate::source::{Schema, Scope, Shape};
+use crate::source::{DocumentLayout, FieldForm, Schema, Scope, Shape};
 
 const KIND_QUERY: &str =
     "SELECT TABLE_TYPE, ENGINE FROM information_schema.TABLES WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?";
@@ -33,6 +33,8 @@ pub struct MysqlColumn {
     pub is_key: bool,
     /// Whether the server computes it at each read.
     pub is_virtual: bool,
+    /// Whether the server computes it from other columns.
+    pub is_generated: bool,
 }
 
 /// The definition of a table.
@@ -44,6 +46,8 @@ pub struct MysqlTable {
     pub columns: Vec<MysqlColumn>,
     /// The indexes of the columns of the primary key, each with whether it descends.
     pub primary: Vec<(usize, bool)>,
+    /// Why the link cannot use the table now, with the next steps.
+    pub problems: Vec<String>,
     /// The names of the columns of its foreign keys.
     referring: Vec<String>,
     kind: String,
@@ -51,26 +55,25 @@ pub struct MysqlTable {
 }
 
 impl MysqlTable {
-    /// Reads a definition. `None` if the table does not exist. The caller's transaction keeps DDL out meanwhile.
+    /// Reads a definition. It waits for DDL, but not for `LOCK TABLES`.
     pub async fn load(
         conn: &mut Conn,
         flavor: Flavor,
         charsets: &Charsets,
         scope: &Scope,
         index: usize,
-    ) -> mysql_async::Result<Option<MysqlTable>> {
+    ) -> mysql_async::Result<MysqlTable> {
         let name = &scope.tables[index];
         let quoted = quoted_table(name);
-        match conn.query_drop(format!("SELECT * FROM {quoted} LIMIT 0")).await {
-            Err(error) if is_missing(&error) => return Ok(None),
-            other => other?,
-        }
+        // Preparing a query checks the user's rights, and takes no lock on the rows.
+        let statement = conn.prep(format!("SELECT * FROM {quoted}")).await?;
+        conn.close(statement).await?;
 
         let found = conn.exec_first(KIND_QUERY, (&name.schema, &name.name)).await?;
         let [kind, engine] = found.as_ref().map(texts).unwrap_or_default();
         let mut table = MysqlTable { quoted: quoted.clone(), kind, engine, ..MysqlTable::default() };
         if table.kind != "BASE TABLE" {
-            return Ok(Some(table));
+            return Ok(table);
         }
 
         // MariaDB's `information_schema` hides constraints from a user who may only read.
@@ -96,7 +99,17 @@ impl MysqlTable {
                 other => other,
             };
             let is_virtual = extra.contains("VIRTUAL");
-            table.columns.push(MysqlColumn { name, declared, collation, kind, is_needed, is_key, is_virtual });
+            let is_generated = is_virtual || extra.contains("STORED");
+            table.columns.push(MysqlColumn {
+                name,
+                declared,
+                collation,
+                kind,
+                is_needed,
+                is_key,
+                is_virtual,
+                is_generated,
+            });
         }
 
         for [_, _, key, _, name, order] in conn.query(format!("SHOW KEYS FROM {quoted}")).await?.iter().map(texts) {
@@ -105,11 +118,11 @@ impl MysqlTable {
                 table.primary.push((index, order == "D"));
             }
         }
-        Ok(Some(table))
+        Ok(table)
     }
 
     /// Why the table cannot be linked.
-    pub fn problems(&self, name: &SourceTable) -> Vec<String> {
+    pub fn find_problems(&self, name: &SourceTable) -> Vec<String> {
         let alter = |change: &str| format!("run\nALTER TABLE {} {change};", self.quoted);
         match self.kind.as_str() {
             "BASE TABLE" => {}
@@ -139,7 +152,20 @@ impl MysqlTable {
 
     /// Why a running link waits for the table. Dumps and migrations can add the primary key in a later statement.
     pub fn obstacle(&self, name: &SourceTable) -> Option<String> {
+        if !self.problems.is_empty() {
+            return Some(self.problems.join("\n"));
+        }
         (self.kind == "BASE TABLE" && self.primary.is_empty()).then(|| format!("{name} has no primary key: add one"))
+    }
+
+    /// A table of which the link knows only why it cannot read it.
+    pub fn unreadable(problem: String) -> MysqlTable {
+        MysqlTable { problems: vec![problem], ..MysqlTable::default() }
+    }
+
+    /// The column with this name, in any case.
+    pub fn column(&self, name: &str) -> Option<&MysqlColumn> {
+        self.columns.iter().find(|column| column.name.to_lowercase() == name.to_lowercase())
     }
 
     /// The columns of the primary key.
@@ -169,13 +195,18 @@ impl MysqlTable {
     /// The definition for the runner.
     pub fn schema(&self, scope: &Scope, index: usize) -> Schema {
         let obstacle = self.obstacle(&scope.tables[index]);
-        let primary = self.key_columns().map(|column| column.name.clone()).collect();
+        let primary: Vec<String> = self.key_columns().map(|column| column.name.clone()).collect();
         let needed = self.columns.iter().filter(|column| column.is_needed);
+
+        // The log has each statement that can change values, so the layout needs no versions.
+        let fields = needed.clone().map(MysqlColumn::field_form).collect();
+        let layout = DocumentLayout { identity: primary.join("\0"), storage: String::new(), fields };
         Schema {
             columns: self.names(),
             primary,
             fingerprint: needed.map(MysqlColumn::fingerprint).collect(),
             earlier: Vec::new(),
+            layout,
             obstacle: obstacle.map(|text| format!("connection '{}': {text}", scope.connection)),
         }
     }
@@ -191,6 +222,20 @@ impl MysqlColumn {
         };
         let mapping = if self.kind.charset().is_some_and(Charset::differs_from_standard) { " mapped" } else { "" };
         format!("{} {} {}{form}{mapping};", self.name, self.declared, self.collation)
+    }
+
+    /// The same without the length of a text or an integer, and with the labels last.
+    fn field_form(&self) -> FieldForm {
+        let is_mapped = self.kind.charset().is_some_and(Charset::differs_from_standard);
+        let form = match self.kind {
+            MysqlType::Integer => "integer;".to_owned(),
+            MysqlType::Text(_) => format!("text {} {is_mapped};", self.collation),
+            MysqlType::Enum(..) | MysqlType::Set(_) => {
+                format!("{} {is_mapped} {}", self.collation, self.declared.trim_end_matches(')'))
+            }
+            _ => self.fingerprint(),
+        };
+        FieldForm { name: self.name.clone(), form, version: String::new() }
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! `fingerprint` explains the fields `version` and `released_version`.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use serde::Deserialize;
@@ -29,8 +29,10 @@ macro_rules! query {
 pub struct Catalog {
     /// The publication, if it exists.
     pub publication: Option<Publication>,
-    /// Each table, if it exists.
+    /// Each table, if it exists and fits the definition.
     pub tables: Vec<Option<LinkedTable>>,
+    /// The tables that do not fit it, by their index in the scope, each with its id and the cause.
+    pub misfits: BTreeMap<usize, (u32, Failure)>,
     /// The types of their columns.
     pub types: Types,
     /// The quoted name of the user.
@@ -152,7 +154,7 @@ pub struct PostgresColumn {
     pub has_loose_collation: bool,
     /// Whether the user may read it.
     pub is_readable: bool,
-    /// Its version in release 0.4.0.
+    /// The transaction that has last changed it, which was its version in release 0.4.0.
     pub released_version: String,
 }
 
@@ -198,11 +200,13 @@ impl Catalog {
             let oids: BTreeSet<u32> = columns.map(|column| column.type_oid).collect();
             let types = Types::load(session, &oids).await?;
             if attempts == ATTEMPTS_MAX || oids.iter().all(|oid| !types.base_name(*oid).is_empty()) {
+                let mut misfits = BTreeMap::new();
                 let link = |(index, table): (usize, Option<PostgresTable>)| {
-                    table.map(|table| LinkedTable::new(scope, index, table, &types)).transpose()
+                    let oid = table.as_ref()?.oid;
+                    LinkedTable::new(scope, index, table?, &types).map_err(|it| misfits.insert(index, (oid, it))).ok()
                 };
-                let tables = indexes.zip(found).map(link).collect::<Result<_, _>>()?;
-                return Ok(Catalog { publication, tables, types, user });
+                let tables = indexes.zip(found).map(link).collect();
+                return Ok(Catalog { publication, tables, misfits, types, user });
             }
             attempts += 1;
         }
@@ -217,7 +221,7 @@ impl PostgresTable {
 }
 
 impl LinkedTable {
-    /// Maps the table with this index in the scope. Stops the link if its definition does not fit the columns.
+    /// Maps the table with this index in the scope. Fails if the definition does not fit the columns.
     pub fn new(scope: &Scope, index: usize, table: PostgresTable, types: &Types) -> Result<LinkedTable, Failure> {
         let definition = scope.definition(index);
         if !definition.to.exclude.is_empty() {

@@ -3,8 +3,9 @@
 //! The number of a transaction is the position of its commit. Its rows are all changes that the publication has,
 //! including those of other tables. The server applies the publication as it was then, so each reading counts alike.
 //!
-//! The log announces a table before its first change after DDL. If that differs from the description, the next change
-//! becomes [`EventKind::Altered`]. One such event is enough, because the copy first catches up with the log.
+//! The log announces a table before its first change after DDL. If one of the announcement and the description only has
+//! further columns, the rows stay usable. After any other difference, the next change becomes [`EventKind::Altered`]. One
+//! such event is enough, because the copy first catches up with the log.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
@@ -16,13 +17,15 @@ use super::pgoutput::{Datum, PgoutputMessage, Relation, TupleChange};
 use super::timelines::Timelines;
 use super::types::Types;
 use super::visibility::Visibility;
-use crate::source::{Event, EventKind, Point, Scope};
+use crate::source::{Event, EventKind, Point, Scope, Span};
 
 /// A linked table with the columns that the log has announced.
 struct RelationMapping {
     table: usize,
     /// `None` if the definition does not fit these columns, or if an excluded one may have another name in them.
     conversion: Option<Conversion>,
+    /// Whether the documents have other fields than the description, and no event has said so yet.
+    is_reshaped: bool,
 }
 
 /// The first change of a partition in a session, or after DDL.
@@ -114,26 +117,35 @@ impl PgoutputDecoder {
             by_name.into_iter().chain(by_oid).for_each(|table| self.doubt(*oid, table));
         }
 
-        if let Some(table) = by_name {
-            let description = described.get(table).and_then(Option::as_ref);
-            let formats: Vec<_> = columns.iter().map(|it| (it.name.clone(), types.format(it.type_oid))).collect();
-            if description.is_none_or(|description| description.columns != formats) {
-                self.doubt(*oid, table);
-            }
-
-            let is_absent = |name: &String| columns.iter().all(|column| column.name != *name);
-            if description.is_some_and(|description| description.excluded.iter().any(is_absent)) {
-                self.mappings.insert(*oid, RelationMapping { table, conversion: None });
-                return false;
-            }
-
-            let kinds = columns.iter().map(|column| (column.name.clone(), types.kind(column.type_oid))).collect();
-            let unlogged = description.map_or(&[][..], |description| &description.unlogged);
-            let conversion = Conversion::new(&self.scope, table, kinds, unlogged, types.charset.clone()).ok();
-            let primary = description.map_or(&[][..], |description| &description.schema.primary);
-            let conversion = conversion.map(|conversion| conversion.with_primary_key(primary));
-            self.mappings.insert(*oid, RelationMapping { table, conversion });
+        let Some(table) = by_name else { return by_oid.is_none() };
+        let description = described.get(table).and_then(Option::as_ref);
+        let has_include = !self.scope.part(table).included.is_empty();
+        let is_absent = |name: &String| columns.iter().all(|column| column.name != *name);
+        if !has_include && description.is_some_and(|description| description.excluded.iter().any(is_absent)) {
+            self.doubt(*oid, table);
+            self.mappings.insert(*oid, RelationMapping { table, conversion: None, is_reshaped: false });
+            return false;
         }
+
+        let kinds = columns.iter().map(|column| (column.name.clone(), types.kind(column.type_oid))).collect();
+        let unlogged = description.map_or(&[][..], |description| &description.unlogged);
+        let conversion = Conversion::new(&self.scope, table, kinds, unlogged, types.charset.clone()).ok();
+        let primary = description.map_or(&[][..], |description| &description.schema.primary);
+        let conversion = conversion.map(|conversion| conversion.with_primary_key(primary));
+
+        let formats: Vec<_> = columns.iter().map(|it| (it.name.clone(), types.format(it.type_oid))).collect();
+        let is_copied = |(name, _): &&(String, u32)| conversion.as_ref().is_none_or(|it| it.uses(name));
+        let has_same_fields = description.is_some_and(|description| {
+            let copied = description.columns.iter().filter(|(name, _)| !description.excluded.contains(name));
+            description.columns == formats || (has_include && copied.eq(formats.iter().filter(is_copied)))
+        });
+        let only_grows =
+            description.is_some_and(|it| it.columns.starts_with(&formats) || formats.starts_with(&it.columns));
+        if !has_same_fields && !only_grows {
+            self.doubt(*oid, table);
+        }
+
+        self.mappings.insert(*oid, RelationMapping { table, conversion, is_reshaped: !has_same_fields && only_grows });
         by_name == by_oid
     }
 
@@ -153,6 +165,7 @@ impl PgoutputDecoder {
                     && let Some(kind) = self.effect(message)
                 {
                     self.visibility.decoded(commit, xid);
+                    events.extend(self.take_reshaping(message, point));
                     self.emit(point, kind, events);
                 }
             }
@@ -162,10 +175,20 @@ impl PgoutputDecoder {
         Ok(())
     }
 
+    /// The event that precedes the first change with other fields than the description has.
+    fn take_reshaping(&mut self, message: &PgoutputMessage<'_>, point: Point) -> Option<Event> {
+        let PgoutputMessage::Change(change) = message else { return None };
+        let mapping = self.mappings.get_mut(&change.oid)?;
+        std::mem::take(&mut mapping.is_reshaped).then(|| {
+            let span = Span { start: self.passed, end: self.passed, ..self.timelines.until(point) };
+            Event { span, kind: EventKind::Reshaped(mapping.table) }
+        })
+    }
+
     /// Doubts a table if the log can omit a change of the key. Each partition has its own replica identity.
     fn check_identity(&mut self, message: &PgoutputMessage<'_>) {
         let (Some((_, identity)), PgoutputMessage::Change(change)) = (self.announced.take(), message) else { return };
-        if let Some(RelationMapping { table, conversion: Some(conversion) }) = self.mappings.get(&change.oid)
+        if let Some(RelationMapping { table, conversion: Some(conversion), .. }) = self.mappings.get(&change.oid)
             && !conversion.key_columns().all(|column| identity.contains(column))
         {
             self.doubts.entry(change.oid).or_default().insert(*table);

@@ -7,6 +7,7 @@ use super::types::Types;
 use crate::source::Schema;
 
 /// A table, as the runner has last seen it.
+#[derive(Default)]
 pub struct Description {
     /// The part of the description that the runner gets.
     pub schema: Schema,
@@ -45,5 +46,6 @@ impl Description {
         self.schema.obstacle = Some(obstacle);
         self.schema.fingerprint.clear();
         self.schema.earlier.clear();
+        self.schema.layout.identity.clear();
     }
 }

@@ -17,6 +17,10 @@ pub const UNDEFINED: &str = "42704";
 pub const IN_USE: &str = "55006";
 /// The SQLSTATEs of a text that the server cannot convert between its encoding and UTF-8.
 pub const UNTRANSLATABLE: [&str; 2] = ["22P05", "22021"];
+/// The SQLSTATE of a statement that has not got a lock in time.
+pub const LOCKED: &str = "55P03";
+/// The SQLSTATEs of a missing table and of a missing column.
+pub const REMOVED: [&str; 2] = ["42P01", "42703"];
 /// The status of a link explains a wait that takes longer than this.
 const UNEXPLAINED_MAX: Duration = Duration::from_secs(2);
 

@@ -11,7 +11,7 @@ use sha2::{Digest, Sha256};
 use super::catalog::{LinkedTable, PostgresColumn};
 use super::types::Types;
 use super::values::Kind;
-use crate::source::Schema;
+use crate::source::{DocumentLayout, FieldForm, Schema};
 
 /// The bytes of a hash that a fingerprint keeps.
 const FINGERPRINT_BYTES: usize = 12;
@@ -48,7 +48,28 @@ pub fn schema(linked: &LinkedTable, types: &Types) -> Schema {
         primary: table.primary.clone(),
         fingerprint: finish(hash),
         earlier,
+        layout: layout(linked, types),
     }
+}
+
+/// A rewrite keeps the values of the columns that no statement has changed. `TRUNCATE` gives a table a new file too, but
+/// the log shows it, except that of a partition. A table that its publication does not name can also have been unlogged.
+fn layout(linked: &LinkedTable, types: &Types) -> DocumentLayout {
+    let table = &linked.table;
+    let files = Vec::from_iter(table.parts.iter().map(|part| part.version.as_str())).join(" ");
+    let logs_all_changes = table.kind == 'r' && table.entries.iter().any(|entry| entry.is_listed);
+
+    let mut identity = vec![table.version.as_str()];
+    identity.extend(table.entries.iter().map(|entry| entry.version.as_str()));
+    identity.extend(table.primary.iter().map(String::as_str));
+    identity.extend((!logs_all_changes).then_some(files.as_str()));
+
+    let field = |PostgresColumn { name, number, type_oid, released_version, .. }: &PostgresColumn| {
+        let kind = kind_text(&types.kind(*type_oid));
+        let form = format!("{number} {} {kind} {}", types.format(*type_oid), types.growing_definition(*type_oid));
+        FieldForm { name: name.clone(), form, version: released_version.clone() }
+    };
+    DocumentLayout { identity: identity.join("\0"), storage: files, fields: linked.used_columns().map(field).collect() }
 }
 
 /// The fingerprint that a runner of release 0.4.0 has stored if the table has not changed since.

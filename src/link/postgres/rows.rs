@@ -16,6 +16,8 @@ use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Chunk, Found, SourceRow};
 const BAD_VALUE: &str = "22";
 /// The SQLSTATE with which some types of extensions refuse a value.
 const BAD_SYNTAX: &str = "42601";
+/// How long a read waits for a lock. All tables share its session.
+const LOCK_WAIT_MAX: &str = "250ms";
 
 /// A column of the primary key.
 struct KeyColumn {
@@ -81,7 +83,7 @@ impl RowReader {
             chunk.next.is_none()
         };
 
-        self.find_operators(session).await?;
+        self.prepare_session(session).await?;
         session.fetch(&sql, &after, &mut visit).await?;
         Ok(chunk)
     }
@@ -99,7 +101,7 @@ impl RowReader {
 
         let mut found = Found::default();
         let mut lists = Vec::from_iter(keys.chunks(CHUNK_ROWS_MAX));
-        self.find_operators(session).await?;
+        self.prepare_session(session).await?;
         while let Some(list) = lists.pop() {
             let elements = |at: usize| Vec::from_iter(list.iter().map(|(_, key)| key[at].as_str())).join(",");
             let array = |at: usize| session.charset.encode(&format!("{{{}}}", elements(at))).into_owned();
@@ -133,10 +135,12 @@ impl RowReader {
         (key.len() == self.key.len()).then(|| self.key.iter().zip(key).map(element).collect())?
     }
 
-    /// Without the operators of its extension, a type such as `citext` would compare in another order than its index.
-    async fn find_operators(&self, session: &mut PostgresSession) -> Result<(), Error> {
-        let sql = "SELECT pg_catalog.to_json(pg_catalog.set_config('search_path', $1, false))";
-        session.query::<IgnoredAny>(sql, &[&self.operator_schemas]).await.map(drop)
+    /// Limits the wait for locks, and finds the operators of the key. Without those of its extension, a type such as
+    /// `citext` would compare in another order than its index.
+    async fn prepare_session(&self, session: &mut PostgresSession) -> Result<(), Error> {
+        let sql = "SELECT pg_catalog.json_build_array(
+            pg_catalog.set_config('search_path', $1, false), pg_catalog.set_config('lock_timeout', $2, false))";
+        session.query::<IgnoredAny>(sql, &[&self.operator_schemas, LOCK_WAIT_MAX]).await.map(drop)
     }
 
     /// Compares the key with the values whose names are `prefix` and a number.

@@ -6,12 +6,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use tokio::sync::Mutex;
-use trivet_base::runtime::sleep;
+use trivet_base::runtime::Attempts;
 
 use super::catalog::{Catalog, LinkedTable};
 use super::checks;
 use super::description::Description;
-use super::errors::{DENIED, Error, explained};
+use super::errors::{DENIED, Error, LOCKED, REMOVED};
 use super::history::{self, HistoryVerdict, Witness};
 use super::problems::{Problems, first_lines};
 use super::rows::RowReader;
@@ -25,8 +25,8 @@ use crate::connections::Database;
 use crate::context::Failure;
 use crate::source::{Call, Chunk, Cursor, Found, Log, Point, Schema, Scope, Source, Tables};
 
-/// How long a sweep waits for invisible transactions before the link starts again, and the pause between two checks.
-const INVISIBLE_MAX: Duration = Duration::from_secs(600);
+/// How long a sweep waits for invisible transactions before it lets other tables go first, and the pause between two checks.
+const INVISIBLE_MAX: Duration = Duration::from_secs(2);
 const INVISIBLE_PAUSE: Duration = Duration::from_millis(25);
 /// The most bytes of causes and statements that a table shows. Thousands of tables can fail a check at once.
 const OBSTACLE_BYTES_MAX: usize = 2_048;
@@ -58,6 +58,10 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
     control.use_charset(&charset).await?;
 
     let catalog = Catalog::load(&mut control, version, &scope, 0..scope.tables.len()).await?;
+    if let Some((_, misfit)) = catalog.misfits.values().next().filter(|_| !settings.has_slot) {
+        return Err(misfit.clone());
+    }
+
     let mut problems = Problems::default();
     settings.check(&mut problems);
     // Hosted servers grant this right in ways of their own, so only a login shows it.
@@ -123,6 +127,12 @@ impl PostgresSource {
         };
 
         let describe = |(index, table): (usize, &Option<LinkedTable>)| {
+            if let Some((oid, misfit)) = catalog.misfits.get(&index) {
+                let mut description = Description { oid: *oid, ..Description::default() };
+                description.hold_up(misfit.clone().at(&scope.connection).text);
+                return Some(description);
+            }
+
             let mut description = Description::new(table.as_ref()?, &catalog.types);
             if let Some(text) = obstacle.as_ref().filter(|_| !checks::passes(scope, catalog, index, *version)) {
                 description.hold_up(first_lines(text, OBSTACLE_BYTES_MAX));
@@ -132,14 +142,35 @@ impl PostgresSource {
         Ok(catalog.tables.iter().enumerate().map(describe).collect())
     }
 
-    /// A reader for the present columns of a table, which may be newer than the last description.
+    /// A reader for the present columns of a table, which may be more than the last description has.
     async fn reader(&self, index: usize) -> Result<RowReader, Failure> {
         let catalog = self.catalog(index..index + 1).await?;
-        self.check(&catalog)?;
+        self.check(&catalog).map_err(|failure| Failure::of_table(failure.text))?;
 
+        // The runner must first decide whether the views can do without a column.
         let Catalog { mut tables, types, .. } = catalog;
-        let missing = || Failure::restart(format!("{} was dropped or renamed", self.shared.scope.tables[index]));
-        Ok(RowReader::new(tables.pop().flatten().ok_or_else(missing)?, &types)?)
+        let described = self.shared.described.lock().clone();
+        let mut fields = described.get(index).into_iter().flatten().flat_map(|table| table.schema.layout.names());
+        let has_all = |table: &LinkedTable| fields.all(|name| table.used_columns().any(|column| column.name == *name));
+        let table = tables.pop().flatten().filter(has_all).ok_or_else(|| self.changed(index))?;
+        Ok(RowReader::new(table, &types)?)
+    }
+
+    fn changed(&self, index: usize) -> Failure {
+        let name = &self.shared.scope.tables[index];
+        Failure::of_table(format!("{name} was changed or dropped while the link read it: the link tries again"))
+    }
+
+    /// Describes the failed read of a table. The session stays usable after a refusal.
+    fn failure_of_read(&self, index: usize, error: Error) -> Failure {
+        let name = &self.shared.scope.tables[index];
+        if error.is(LOCKED) {
+            Failure::of_table(format!("another session locks the table {name}: the link continues when that lock ends"))
+        } else if REMOVED.iter().any(|code| error.is(code)) {
+            self.changed(index)
+        } else {
+            error.into()
+        }
     }
 }
 
@@ -204,17 +235,17 @@ impl Tables for PostgresSource {
             let present = self.descriptions(&catalog)?;
             *described.lock() = present.clone();
 
-            let fingerprint = |table: &Option<Description>| Some(table.as_ref()?.schema.fingerprint.clone());
-            if former.iter().zip(present.iter()).any(|(former, present)| fingerprint(former) != fingerprint(present)) {
+            let identity = |table: &Option<Description>| Some(table.as_ref()?.schema.layout.identity.clone());
+            if former.iter().zip(present.iter()).any(|(former, present)| identity(former) != identity(present)) {
                 self.shared.distrust_log().await?;
             }
             Ok(present.iter().map(|table| Some(table.as_ref()?.schema.clone())).collect())
         })
     }
 
-    fn wait_until_visible<'a>(&'a self, applied: &'a Cursor) -> Call<'a, ()> {
+    fn wait_until_visible<'a>(&'a self, tables: Range<usize>, applied: &'a Cursor) -> Call<'a, ()> {
         let SourceState { control, visibility, scope, .. } = &*self.shared;
-        let wait = async move {
+        Box::pin(async move {
             let mut session = control.lock().await;
             if visibility.take_overflow() {
                 self.shared.add_writers(&mut session).await?;
@@ -222,24 +253,31 @@ impl Tables for PostgresSource {
             visibility.refresh(&mut session).await?;
             drop(session);
 
-            while !visibility.is_visible(last_point(applied)) {
-                sleep(INVISIBLE_PAUSE).await;
+            let mut attempts = Attempts::within(&scope.context.clock, INVISIBLE_MAX, INVISIBLE_PAUSE);
+            while !visibility.is_visible(&tables, last_point(applied)) {
+                if !attempts.wait_for_next().await {
+                    let why = "the sweep waits for a transaction that has written to a linked table: end it, or check \
+                               the synchronous standbys";
+                    return Err(Failure::of_table(why.into()));
+                }
                 visibility.refresh(&mut *control.lock().await).await?;
             }
             Ok(())
-        };
-
-        let why = "the sweep waits for a transaction that has written to a linked table: end it, or check the \
-                   synchronous standbys";
-        Box::pin(async move { Ok(explained(&scope.context, why, INVISIBLE_MAX, wait).await?) })
+        })
     }
 
     fn read<'a>(&'a self, table: usize, after: Option<&'a str>) -> Call<'a, Chunk> {
-        Box::pin(async move { Ok(self.reader(table).await?.read(&mut *self.reading.lock().await, after).await?) })
+        Box::pin(async move {
+            let chunk = self.reader(table).await?.read(&mut *self.reading.lock().await, after).await;
+            chunk.map_err(|error| self.failure_of_read(table, error))
+        })
     }
 
     fn look_up<'a>(&'a self, table: usize, keys: &'a [Vec<String>]) -> Call<'a, Found> {
-        Box::pin(async move { Ok(self.reader(table).await?.look_up(&mut *self.reading.lock().await, keys).await?) })
+        Box::pin(async move {
+            let found = self.reader(table).await?.look_up(&mut *self.reading.lock().await, keys).await;
+            found.map_err(|error| self.failure_of_read(table, error))
+        })
     }
 
     fn estimate_rows(&self, table: usize) -> Call<'_, u64> {
@@ -253,6 +291,9 @@ impl Tables for PostgresSource {
 
     /// Every user can read the catalog.
     fn is_gone(&self, table: usize) -> Call<'_, bool> {
-        Box::pin(async move { Ok(self.catalog(table..table + 1).await?.tables.iter().all(Option::is_none)) })
+        Box::pin(async move {
+            let catalog = self.catalog(table..table + 1).await?;
+            Ok(catalog.misfits.is_empty() && catalog.tables.iter().all(Option::is_none))
+        })
     }
 }

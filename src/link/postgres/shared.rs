@@ -63,8 +63,9 @@ impl SourceState {
     /// Notes the transactions that are writing to the linked tables.
     pub async fn add_writers(&self, control: &mut PostgresSession) -> Result<(), Error> {
         let described = self.described.lock().clone();
-        let oids: Vec<u32> = described.iter().flatten().flat_map(|table| &table.parts).copied().collect();
-        self.visibility.add_writers(control, &oids).await
+        let present = described.iter().enumerate().filter_map(|(index, table)| Some((index, table.as_ref()?)));
+        let tables = present.flat_map(|(index, table)| table.parts.iter().map(move |oid| (*oid, index))).collect();
+        self.visibility.add_writers(control, &tables).await
     }
 
     /// Notes that DDL may have made the log incomplete, up to its present end.

@@ -244,8 +244,8 @@ fn visibility_follows_the_full_ids_across_a_wraparound() {
         let visibility = Visibility::default();
         visibility.decoded(100, xid as u32);
         visibility.observe(&Snapshot { xmax, running: vec![running], durable_end: None });
-        assert!(visibility.is_visible(Point(100, 0)));
-        assert_eq!(visibility.is_visible(Point(100, 1)), xid < xmax && xid != running);
+        assert!(visibility.is_visible(&(0..1), Point(100, 0)));
+        assert_eq!(visibility.is_visible(&(0..1), Point(100, 1)), xid < xmax && xid != running);
     }
 }
 

@@ -117,6 +117,14 @@ impl Types {
         text
     }
 
+    /// Like [`Types::definition`], but a further label of an enum only makes the text longer.
+    pub fn growing_definition(&self, oid: u32) -> String {
+        match self.layers(oid).last() {
+            Some(inner) if inner.input == "enum_in" => inner.labels.trim_end_matches('}').to_owned(),
+            _ => self.definition(oid) + ";",
+        }
+    }
+
     /// Returns the quoted name of the base type, or an empty text for a missing type. A cast to the base type checks
     /// no domain constraint and truncates no value.
     pub fn base_name(&self, oid: u32) -> &str {

@@ -2,8 +2,11 @@
 //!
 //! A commit reaches the log before other sessions see it, and a synchronous standby can prolong that without limit. So
 //! the link compares the ids of decoded transactions with the server's snapshots. It lacks these ids after a start, after
-//! DDL and after an overflow. It then waits for all transactions that hold write locks on its tables, because a
+//! DDL and after an overflow. It then waits for all transactions that hold write locks on the swept table, because a
 //! transaction keeps its locks until it is visible.
+
+use std::collections::{BTreeSet, HashMap};
+use std::ops::Range;
 
 use parking_lot::Mutex;
 use serde::Deserialize;
@@ -40,8 +43,10 @@ pub struct Visibility(Mutex<PendingCommits>);
 
 #[derive(Default)]
 struct PendingCommits {
-    /// The position of each commit, or zero if it is unknown, and the id of its transaction.
+    /// The position of each decoded commit, and the id of its transaction.
     pending: Vec<(u64, u32)>,
+    /// The transactions that have held a write lock, each with the index of the linked table.
+    writers: BTreeSet<(u32, usize)>,
     /// Whether `pending` lacks transactions.
     has_overflowed: bool,
 }
@@ -62,18 +67,19 @@ impl Visibility {
         std::mem::take(&mut self.0.lock().has_overflowed)
     }
 
-    /// Notes the transactions that are writing to these tables.
-    pub async fn add_writers(&self, session: &mut PostgresSession, oids: &[u32]) -> Result<(), Error> {
+    /// Notes the transactions that are writing to these tables or partitions. Each id has the index of its linked table.
+    pub async fn add_writers(&self, session: &mut PostgresSession, tables: &HashMap<u32, usize>) -> Result<(), Error> {
         let sql = "WITH locks AS MATERIALIZED (SELECT * FROM pg_locks WHERE granted)
             SELECT to_json(ARRAY(
-                SELECT transactionid::text::int8 FROM locks
-                WHERE locktype = 'transactionid' AND mode = 'ExclusiveLock' AND virtualtransaction IN (
-                    SELECT virtualtransaction FROM locks
-                    WHERE mode IN ('RowExclusiveLock', 'AccessExclusiveLock')
-                        AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
-                        AND relation IN (SELECT json_array_elements_text($1)::oid))))";
-        let xids: Vec<u32> = session.query(sql, &[&serde_json::json!(oids).to_string()]).await?;
-        self.0.lock().pending.extend(xids.into_iter().map(|xid| (0, xid)));
+                SELECT json_build_array(own.transactionid::text::int8, held.relation::int8)
+                FROM locks own JOIN locks held USING (virtualtransaction)
+                WHERE own.locktype = 'transactionid' AND own.mode = 'ExclusiveLock'
+                    AND held.mode IN ('RowExclusiveLock', 'AccessExclusiveLock')
+                    AND held.database = (SELECT oid FROM pg_database WHERE datname = current_database())
+                    AND held.relation IN (SELECT json_array_elements_text($1)::oid)))";
+        let oids = serde_json::json!(Vec::from_iter(tables.keys())).to_string();
+        let locks: Vec<(u32, u32)> = session.query(sql, &[&oids]).await?;
+        self.0.lock().writers.extend(locks.into_iter().filter_map(|(xid, oid)| Some((xid, *tables.get(&oid)?))));
         Ok(())
     }
 
@@ -88,11 +94,15 @@ impl Visibility {
 
     /// Forgets the transactions that a snapshot sees.
     pub fn observe(&self, snapshot: &Snapshot) {
-        self.0.lock().pending.retain(|(_, xid)| !snapshot.sees(*xid));
+        let mut state = self.0.lock();
+        state.pending.retain(|(_, xid)| !snapshot.sees(*xid));
+        state.writers.retain(|(xid, _)| !snapshot.sees(*xid));
     }
 
-    /// Whether all noted transactions with rows before a point are visible.
-    pub fn is_visible(&self, applied: Point) -> bool {
-        self.0.lock().pending.iter().all(|(commit, _)| Point(*commit, 0) >= applied)
+    /// Whether all noted transactions that can have rows of these tables before a point are visible.
+    pub fn is_visible(&self, tables: &Range<usize>, applied: Point) -> bool {
+        let state = self.0.lock();
+        let has_writer = state.writers.iter().any(|(_, table)| tables.contains(table));
+        !has_writer && state.pending.iter().all(|(commit, _)| Point(*commit, 0) >= applied)
     }
 }

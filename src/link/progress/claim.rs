@@ -4,7 +4,7 @@
 //! {ID}/owner          the greatest token of a lease
 //! {ID}/status         LinkStatus
 //! {ID}/position       Position
-//! {ID}/tables         the tables that the link has fed, with their Exclusions
+//! {ID}/tables         the tables that the link has fed, each as a SavedTable
 //! {ID}/bad/HASH       DeadLetter
 //! ```
 //!
@@ -22,10 +22,9 @@ use trivet_base::types::{
 };
 use trivet_client::{Client, Table};
 
-use super::{FedTables, LinkProgress};
+use super::{FedTables, LinkProgress, SavedTable};
 use crate::letters::{self, DeadLetter, Letters, dead_letters};
 use crate::position::Position;
-use crate::source::Exclusions;
 
 /// The row with the token.
 pub const OWNER: &str = "owner";
@@ -95,7 +94,7 @@ impl Claim {
     }
 
     /// Saves the tables that the link feeds.
-    pub async fn save_tables(&self, tables: &BTreeMap<String, Exclusions>) -> Result<()> {
+    pub async fn save_tables(&self, tables: &BTreeMap<String, SavedTable>) -> Result<()> {
         self.write(vec![set(self.link.key(TABLES), Some(tables))]).await.map(drop)
     }
 

@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use serde::{Deserialize, Serialize};
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Link, LinkCopy, Timestamp, Verification};
 
 use super::LinkProgress;
 use crate::position::Phase;
-use crate::source::{Exclusions, LinkPart};
+use crate::source::{Exclusions, KnownColumns, LinkPart};
 
 /// What one table reports with each feed.
 #[derive(Clone, Default)]
@@ -21,10 +22,19 @@ pub struct FeedReport {
     pub collisions: u64,
     /// Whether the table needs no copy.
     pub is_complete: bool,
-    /// Its copy or comparison, if one is due or running.
+    /// Its copy or comparison, if one is due or running, with what it waits for.
     pub copy: Option<LinkCopy>,
-    /// What it waits for.
-    pub obstacle: Option<String>,
+}
+
+/// What a link saves about the columns of one table.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct SavedTable {
+    /// The columns that it omits.
+    #[serde(flatten)]
+    pub exclusions: Exclusions,
+    /// The columns that it copies.
+    #[serde(default)]
+    pub columns: KnownColumns,
 }
 
 /// The progress of one table.
@@ -39,32 +49,34 @@ struct FedTable {
     retries: u64,
     /// Its part of a verification.
     verification: Option<Verification>,
+    /// Whether that part is empty, because the table waits for its source.
+    is_skipped: bool,
 }
 
 /// The tables of a link from a source.
 #[derive(Default)]
 pub struct FedTables {
     /// The tables that the link has fed, with what it knows about their columns. Empty before its first start.
-    saved: BTreeMap<String, Exclusions>,
+    saved: BTreeMap<String, SavedTable>,
     is_unsaved: bool,
     tables: Vec<FedTable>,
 }
 
 impl FedTables {
     /// Continues with the saved tables.
-    pub(super) fn new(saved: BTreeMap<String, Exclusions>) -> FedTables {
+    pub(super) fn new(saved: BTreeMap<String, SavedTable>) -> FedTables {
         FedTables { saved, ..FedTables::default() }
     }
 
     /// The tables, if they have changed since the last call.
-    pub(super) fn take_unsaved(&mut self) -> Option<BTreeMap<String, Exclusions>> {
+    pub(super) fn take_unsaved(&mut self) -> Option<BTreeMap<String, SavedTable>> {
         std::mem::take(&mut self.is_unsaved).then(|| self.saved.clone())
     }
 
     /// What the link knows about the columns of a table. `None` if the table has not been a part of the link until now.
-    pub fn saved(&self, table: &str) -> Option<Exclusions> {
+    pub fn saved(&self, table: &str) -> Option<SavedTable> {
         // Runners of 0.4.0 have saved no names.
-        if self.saved.is_empty() { Some(Exclusions::default()) } else { self.saved.get(table).cloned() }
+        if self.saved.is_empty() { Some(SavedTable::default()) } else { self.saved.get(table).cloned() }
     }
 
     fn reports(&self) -> impl Iterator<Item = &FeedReport> {
@@ -76,7 +88,7 @@ impl FedTables {
     }
 
     pub(super) fn obstacle(&self) -> Option<String> {
-        self.reports().find_map(|report| report.obstacle.clone())
+        self.reports().find_map(|report| report.copy.as_ref()?.error.clone())
     }
 }
 
@@ -100,12 +112,22 @@ impl LinkProgress {
     }
 
     /// Notes the tables of the link, and what it knows about their columns. Returns whether that has changed.
-    pub fn note_exclusions(&mut self, parts: &[LinkPart]) -> bool {
-        let tables = parts.iter().map(|part| (part.link.table().to_owned(), part.exclusions.lock().clone())).collect();
-        let has_changed = self.fed.saved != tables;
-        self.fed.is_unsaved |= has_changed;
-        self.fed.saved = tables;
-        has_changed
+    pub fn note_columns(&mut self, parts: &[LinkPart]) -> bool {
+        let is_saved = |part: &LinkPart| {
+            let Some(saved) = self.fed.saved.get(part.link.table()) else { return false };
+            saved.exclusions == *part.exclusions.lock() && saved.columns == *part.columns.lock()
+        };
+        if self.fed.saved.len() == parts.len() && parts.iter().all(is_saved) {
+            return false;
+        }
+
+        let saved = |part: &LinkPart| {
+            let exclusions = part.exclusions.lock().clone();
+            (part.link.table().to_owned(), SavedTable { exclusions, columns: part.columns.lock().clone() })
+        };
+        self.fed.saved = parts.iter().map(saved).collect();
+        self.fed.is_unsaved = true;
+        true
     }
 
     /// Notes the state of the table with this index after a feed.
@@ -126,9 +148,12 @@ impl LinkProgress {
         self.is_new = false;
     }
 
-    /// Notes that a table has all that its sources had committed at one of its versions, and at this time.
-    pub fn note_mark(&mut self, index: usize, version: Timestamp, complete_at: Instant) {
-        self.fed.tables[index].mark = Some((version, complete_at));
+    /// Notes that a table has all that its sources had committed at this time, and at one of its versions. It has no
+    /// such version while its documents lack a new field.
+    pub fn note_mark(&mut self, index: usize, version: Option<Timestamp>, complete_at: Instant) {
+        let mark = &mut self.fed.tables[index].mark;
+        let former = mark.map_or(self.position.version, |(version, _)| version);
+        *mark = Some((version.unwrap_or(former), complete_at));
 
         let marks = || self.fed.tables.iter().map(|table| table.mark);
         let version = marks().map(|mark| mark.map(|(version, _)| version)).min().flatten();
@@ -157,6 +182,25 @@ impl LinkProgress {
     pub fn table_needs_verification(&self, index: usize) -> bool {
         let result = self.fed.tables[index].verification.as_ref();
         self.needs_verification() && result.is_none_or(|result| result.request != self.requested.verifies)
+    }
+
+    /// Lets the requests of operators end without a table that waits for its source. A copy follows that wait anyway.
+    pub fn skip_table(&mut self, index: usize) {
+        if let Some(retries) = self.table_needs_retry(index) {
+            self.table_retried(index, retries);
+        }
+        if self.table_needs_verification(index) {
+            self.fed.tables[index].is_skipped = true;
+            self.table_verified(index, Verification { examples: vec!["not compared".into()], ..Default::default() });
+        }
+    }
+
+    /// Makes a running verification wait for a skipped table again.
+    pub fn stop_skipping_table(&mut self, index: usize) {
+        let table = &mut self.fed.tables[index];
+        if std::mem::take(&mut table.is_skipped) {
+            table.verification = None;
+        }
     }
 
     /// Notes the result of one table. The last one completes the verification.

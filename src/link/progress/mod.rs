@@ -14,7 +14,7 @@ use trivet_base::runtime::Instant;
 use trivet_base::types::{LinkCause, LinkRequests, LinkState, LinkStatus, OnBadRow, RetainedLog, Verification};
 
 pub use self::claim::{Claim, OWNER, read, set, to_json};
-pub use self::fed_tables::{FedTables, FeedReport};
+pub use self::fed_tables::{FedTables, FeedReport, SavedTable};
 pub use self::saver::Saver;
 pub use self::table::{create_table, put_row};
 use crate::letters::{DeadLetter, LETTERS_MAX, Letters};

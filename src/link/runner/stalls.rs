@@ -29,8 +29,9 @@ impl Default for StallTimer {
 impl StallTimer {
     /// Records a status. Returns true each time that the link has failed for a whole turn.
     pub fn has_expired(&mut self, status: &LinkStatus, now: Instant) -> bool {
-        // A stopped link waits for an operator, on any runner.
-        if status.error.is_none() || status.state == LinkState::Stopped {
+        // A stopped link waits for an operator, and a table for its database, on any runner.
+        let is_of_table = status.copies.iter().any(|copy| copy.error == status.error);
+        if status.error.is_none() || status.state == LinkState::Stopped || is_of_table {
             self.failing = None;
             if now >= *self.working_since.get_or_insert(now) + self.turn {
                 self.turn = TURN_FIRST;

@@ -50,6 +50,12 @@ pub enum EventKind {
         /// The deleted parent row. `None` if any row may have changed, or if children may have got new primary keys.
         parent: Option<Reference>,
     },
+    /// The cascade of the preceding events may have deleted parent rows in a linked table, and thereby changed their
+    /// children. The span is empty, and begins the transaction.
+    Descended(Arc<ParentKey>),
+    /// The next rows of a table have further or fewer columns than its schema, and all their values are right. The span
+    /// must be empty.
+    Reshaped(usize),
     /// Only the cursor advances, as at the end of a transaction.
     Passed,
 }
@@ -78,6 +84,21 @@ pub struct Reference {
     /// The JSON of each value, as the documents of the children have it.
     pub values: Vec<String>,
     /// Whether every child has exactly this JSON. False for texts, because a collation makes different ones equal.
+    pub is_exact: bool,
+}
+
+/// A foreign key between two linked tables. The parent is the only source table of its part.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct ParentKey {
+    /// The index of the parent table in the scope.
+    pub parent: usize,
+    /// The columns of the key in that table.
+    pub referenced: Vec<String>,
+    /// The index of the child table in the scope.
+    pub child: usize,
+    /// The columns of the key in that table.
+    pub columns: Arc<[String]>,
+    /// As [`Reference::is_exact`].
     pub is_exact: bool,
 }
 
@@ -149,7 +170,11 @@ impl Event {
                 let field_bytes: usize = deletion.fields.iter().map(|(name, text)| name.len() + text.len()).sum();
                 key_bytes + field_bytes + deletion.letter.bytes()
             }
-            EventKind::Emptied | EventKind::Altered(_) | EventKind::Passed => 0,
+            EventKind::Emptied
+            | EventKind::Altered(_)
+            | EventKind::Descended(_)
+            | EventKind::Reshaped(_)
+            | EventKind::Passed => 0,
         }
     }
 }

@@ -1,10 +1,12 @@
 //! What the runner needs from a source.
 
+use std::ops::Range;
+
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use trivet_base::types::RetainedLog;
 
-use super::{Cursor, Event, Scope, SourceRow};
+use super::{Cursor, DocumentLayout, Event, Scope, SourceRow};
 use crate::context::Failure;
 
 /// The result of a call to a source. The runner adds the name of the connection to a failure.
@@ -13,7 +15,7 @@ pub type Call<'a, T> = BoxFuture<'a, Result<T, Failure>>;
 /// One server or topic.
 ///
 /// All calls reach the same server, and each has a timeout. The runner makes several calls at once. After a failure, or
-/// after it has dropped a future, it drops the source and connects again.
+/// after it has dropped a future, it drops the source and connects again. The exception is a failure of one table.
 pub trait Source: Send + Sync {
     /// Forgets all earlier progress, and returns the cursor at which the link begins. For a database, that is the end of
     /// its log. For a topic, it is the oldest record.
@@ -47,13 +49,13 @@ pub trait Log: Send {
 
 /// Reads the tables of a database. A row has the same bytes as in the log.
 pub trait Tables: Send + Sync {
-    /// The schema of each table of the scope, or `None` if the server lacks it. Stops the link if a table cannot be
-    /// linked. The runner calls this before the other methods, and then regularly, also while it reads no log. Its plans
-    /// have each result before the next call.
+    /// The schema of each table of the scope, or `None` if the server lacks it. The runner calls this before the
+    /// other methods, and then regularly, also while it reads no log. Its plans have each result before the next call.
     fn describe(&self) -> Call<'_, Vec<Option<Schema>>>;
 
-    /// Waits until new reads see each transaction of which `applied` has a part. A commit reaches the log first.
-    fn wait_until_visible<'a>(&'a self, applied: &'a Cursor) -> Call<'a, ()>;
+    /// Waits until new reads of these tables see each transaction of which `applied` has a part. A commit reaches the log
+    /// first.
+    fn wait_until_visible<'a>(&'a self, tables: Range<usize>, applied: &'a Cursor) -> Call<'a, ()>;
 
     /// Reads rows in the order of the primary key, from the start or after [`Chunk::next`].
     fn read<'a>(&'a self, table: usize, after: Option<&'a str>) -> Call<'a, Chunk>;
@@ -101,9 +103,9 @@ pub trait Sources: Send + Sync {
 }
 
 /// What the runner knows about a table of a source.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Schema {
-    /// The names of all columns, including the excluded ones.
+    /// The names of all columns, including the excluded ones. With `include`, the runner keeps only the copied ones.
     pub columns: Vec<String>,
     /// The names of the columns of the primary key, in its order.
     pub primary: Vec<String>,
@@ -112,6 +114,8 @@ pub struct Schema {
     /// Earlier fingerprints from which the table has come without a need for a copy. After a start, the tables of one
     /// part and server must all have had the fingerprints at the same index, or their present ones if they have fewer.
     pub earlier: Vec<String>,
+    /// Shows whether the documents are still valid after a change of the fingerprint.
+    pub layout: DocumentLayout,
     /// Why the link cannot copy or follow the table now, with the next step. Its rows stay, and only its source age grows.
     pub obstacle: Option<String>,
 }

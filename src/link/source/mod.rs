@@ -8,6 +8,7 @@
 //! | `listed` | a table as a database lists it |
 //! | `cursor` | the part of a log that has been read, in one form for all kinds of logs |
 //! | `shape` | builds the key and the document of a row from its columns |
+//! | `layout` | tells changes of a schema that leave the documents valid from those that need a copy |
 //! | `exclusions` | keeps an excluded column out after a rename |
 //! | `collations` | warns of keys that the database compares more loosely than Trivet |
 
@@ -16,6 +17,7 @@ mod cursor;
 mod event;
 mod exclusions;
 mod interface;
+mod layout;
 mod listed;
 mod scope;
 mod shape;
@@ -25,6 +27,7 @@ pub use self::cursor::{COMMIT_STREAM, Cursor, Point, Span, has_transactions};
 pub use self::event::*;
 pub use self::exclusions::Exclusions;
 pub use self::interface::*;
+pub use self::layout::{DocumentLayout, FieldForm, KnownLayout, LayoutChange};
 pub use self::listed::{LISTED_TABLES_MAX, ListedTable};
-pub use self::scope::{LinkPart, Scope};
+pub use self::scope::{KnownColumns, LinkPart, Scope};
 pub use self::shape::{ALSO_FIELD, FROM_FIELD, Shape, write_base64, write_text};

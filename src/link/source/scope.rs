@@ -5,9 +5,10 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
 use trivet_base::types::{Link, SourceTable};
 
-use super::Exclusions;
+use super::{Exclusions, KnownLayout};
 use crate::context::Context;
 
 /// What one source serves of a link.
@@ -35,6 +36,20 @@ pub struct LinkPart {
     pub included: BTreeSet<String>,
     /// What the link knows about their columns.
     pub exclusions: Mutex<Exclusions>,
+    /// What it knows about the columns that it copies.
+    pub columns: Mutex<KnownColumns>,
+}
+
+/// The copied columns of a part, as the link has last seen them. The next start compares with them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct KnownColumns {
+    /// The fields that views use, and that the documents have had.
+    pub viewed: BTreeSet<String>,
+    /// The layout, if the part has a single source table.
+    pub layout: Option<KnownLayout>,
+    /// The checksums of the schemas with this layout. The layout describes only a position that has the same ones.
+    pub schemas: Vec<u32>,
 }
 
 impl LinkPart {
@@ -58,7 +73,13 @@ impl Scope {
             tables.extend(link.source_tables().expect("the runner has checked the definition"));
             let listed = context.link.tables.get(link.table()).map_or(&[][..], |entry| &entry.include);
             let included = listed.iter().map(|name| name.to_lowercase()).collect();
-            parts.push(LinkPart { link, tables: first..tables.len(), included, exclusions: Mutex::default() });
+            parts.push(LinkPart {
+                link,
+                tables: first..tables.len(),
+                included,
+                exclusions: Mutex::default(),
+                columns: Mutex::default(),
+            });
         }
 
         let tables: Arc<[_]> = tables.into();

@@ -37,7 +37,7 @@ pub struct Shape {
 }
 
 impl Shape {
-    /// The shape of the rows of a table that have these columns. Stops the link if its definition does not fit them.
+    /// The shape of the rows of a table that have these columns. Fails if the definition does not fit them.
     pub fn new(scope: &Scope, table: usize, columns: Vec<String>) -> Result<Shape, Failure> {
         let link = scope.definition(table);
         let name = &scope.tables[table];
@@ -48,8 +48,7 @@ impl Shape {
             columns.iter().position(|column| column == field).ok_or_else(|| {
                 stop(format!(
                     "{name} has no column '{field}', which `to.key` names: give the link another key with `trivet link \
-                     alter`, or restore the column and run `trivet link sweep {}`",
-                    scope.context.name
+                     alter`, or restore the column"
                 ))
             })
         };

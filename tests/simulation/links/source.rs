@@ -4,6 +4,7 @@
 //! names everything up to a point, and purges the log that a runner confirms.
 
 use std::collections::VecDeque;
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -209,14 +210,13 @@ impl Tables for Session {
     fn describe(&self) -> Call<'_, Vec<Option<Schema>>> {
         let schema = move |table| {
             let (columns, primary) = (COLUMNS.map(String::from).into(), vec!["id".to_owned()]);
-            let schema =
-                Schema { columns, primary, fingerprint: "constant".into(), earlier: Vec::new(), obstacle: None };
+            let schema = Schema { columns, primary, fingerprint: "constant".into(), ..Schema::default() };
             PLACES.contains(&self.place(table)).then_some(schema)
         };
         Box::pin(self.query(move |_, _| (0..self.shapes.len()).map(schema).collect()))
     }
 
-    fn wait_until_visible<'a>(&'a self, applied: &'a Cursor) -> Call<'a, ()> {
+    fn wait_until_visible<'a>(&'a self, _tables: Range<usize>, applied: &'a Cursor) -> Call<'a, ()> {
         Box::pin(async move {
             let rest = self.query(|databases, now| {
                 let end = applied.end("log").unwrap_or_default();

@@ -1,8 +1,9 @@
 //! Collects what the foreign keys may have changed in one transaction.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
-use crate::source::{EventKind, Reference};
+use crate::source::{EventKind, ParentKey, Reference};
 
 /// The size of the deleted parents of one transaction. Beyond that, all rows of their children count as changed.
 const PARENT_BYTES_MAX: usize = 2 << 20;
@@ -13,6 +14,8 @@ pub struct Cascades {
     tables: BTreeSet<usize>,
     /// The deleted parents, each with the table of its children.
     parents: Vec<(usize, Reference)>,
+    /// The foreign keys through which the deletions of children continue.
+    pub descents: BTreeSet<Arc<ParentKey>>,
     /// The size of `parents`.
     pub bytes: usize,
 }
@@ -43,11 +46,17 @@ impl Cascades {
     }
 
     /// The events for all tables but those that are copied anyway.
-    pub fn into_events(self, copied: &BTreeSet<usize>) -> Vec<EventKind> {
+    pub fn into_events(mut self, copied: &BTreeSet<usize>) -> Vec<EventKind> {
+        // A table that is copied does not name the rows that it loses.
+        if self.descents.iter().any(|key| copied.contains(&key.parent)) {
+            self.tables.extend(std::mem::take(&mut self.descents).iter().map(|key| key.child));
+        }
+
         let parents = self.parents.into_iter().filter(|(table, _)| !self.tables.contains(table));
         let all = self.tables.iter().map(|table| (*table, None)).chain(parents.map(|(table, it)| (table, Some(it))));
         all.filter(|(table, _)| !copied.contains(table))
             .map(|(table, parent)| EventKind::Cascaded { table, parent })
+            .chain(self.descents.into_iter().map(EventKind::Descended))
             .collect()
     }
 }

@@ -159,6 +159,7 @@ impl BinlogDecoder {
                 let statement = Statement::parse(header.kind, input, &self.charsets).ok_or(BinlogFault::Damaged)?;
                 match &statement {
                     Statement::Other(targets) => {
+                        self.change_columns(targets, definitions)?;
                         self.change_tables(targets, end_second(header, input).ok_or(BinlogFault::Damaged)?)?
                     }
                     Statement::XaCommit(id) if self.flavor == Flavor::Mariadb => self.xa_commits.lock().add(id),
@@ -255,6 +256,18 @@ impl BinlogDecoder {
         Ok(())
     }
 
+    /// Makes a table stale if the statement may have changed the values of a copied column.
+    fn change_columns(&mut self, targets: &StatementTargets, definitions: Definitions<'_>) -> Result<(), BinlogFault> {
+        for ((schema, name), change) in &targets.columns {
+            for &table in self.names_in_any_case.find(schema, name) {
+                if !definitions(table).is_some_and(|known| change.is_harmless(&known, self.scope.part(table))) {
+                    self.transactions.alter(&[table])?;
+                }
+            }
+        }
+        Ok(())
+    }
+
     /// Notes the effects of a statement that the log has without its rows.
     fn change_tables(&mut self, targets: &StatementTargets, ended: u32) -> Result<(), BinlogFault> {
         for (schema, name) in &targets.touched {
@@ -296,8 +309,10 @@ impl BinlogDecoder {
                 cascades.add_tables(keys.descendants(name).iter().chain(&keys.hidden.on_delete));
             }
             // A key that the link has never seen may have acted before this statement.
-            if effect.has(TableEffect::KEYS) {
+            if effect.has(TableEffect::LOST_KEYS) {
                 cascades.add_tables(keys.descendants(name).iter().chain(linked));
+            }
+            if effect.has(TableEffect::KEYS) {
                 self.outdated.keys.extend(keys.children(name).cloned());
             }
         }

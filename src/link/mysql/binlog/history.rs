@@ -9,6 +9,7 @@
 //! | The filters of the log may have hidden a statement. | The server has restarted or is another one, so its counters are new. |
 //! | MariaDB: the link has moved to a server that lacks local writes of the former one. | The server's last GTID of some origin is lower than the link's. |
 //! | MariaDB: the server has further transactions before the position. | `trail` finds them in the log. |
+//! | MySQL: the server has logged transactions without GTIDs, which it would skip. | An unread file begins with one, or is purged. |
 //! | MySQL: the purged transactions that the cursor omits are other ones. | Their checksum differs. |
 
 use std::collections::BTreeSet;
@@ -86,6 +87,10 @@ pub async fn resume(
         is_doubted = may_have_lost_commits(server, (!has_moved).then_some(number), applied, has_filters).await?;
     }
 
+    if let Some((_, number)) = last_file.filter(|_| !is_doubted && !has_moved && server.flavor == Flavor::Mysql) {
+        is_doubted = may_skip_transactions(server, number).await?;
+    }
+
     let mut omitted = Cursor::default();
     let mut events = Vec::new();
     if let Some(Point(_, stored)) = from.end(OMITTED) {
@@ -149,6 +154,23 @@ async fn has_lost_transactions(server: &Server, last_file: u64, applied: &Cursor
     let Some((_, next)) = files.iter().find(|(number, _)| *number > last_file) else { return Ok(false) };
     let own = only(applied, |stream| server.is_own(stream));
     Ok(server.logged_before(next).await?.is_some_and(|earlier| !earlier.includes(&own)))
+}
+
+/// Whether MySQL may have logged transactions without GTIDs after this file. Each change of `gtid_mode` opens a new file,
+/// and a request by GTID skips all files before the first unread GTID.
+async fn may_skip_transactions(server: &Server, last_file: u64) -> Result<bool, Failure> {
+    let unread = server.files().await?.into_iter().filter(|(number, _)| *number > last_file);
+    for (expected, (number, name)) in (last_file + 1..).zip(unread) {
+        let events = server.first_events(&name).await?;
+        let has = |wanted: &str| events.iter().any(|(kind, _)| kind == wanted);
+        if number != expected || has("Anonymous_Gtid") {
+            return Ok(true);
+        }
+        if has("Gtid") {
+            break;
+        }
+    }
+    Ok(false)
 }
 
 /// Waits until the server has the applied GTIDs, and returns all that it has. A replica catches up, and a server that has

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!  wire --bytes--> frames --events--> decoder --rows--> transactions --committed rows--> log
-//!                                     statement, targets, side_effects, bookkeeping   what a statement changes
+//!                                     statement, targets, columns, side_effects, bookkeeping   what a statement changes
 //!                                     table_map, images, cell, json, rows   the rows of linked tables
 //!                                     parents, cascades   what foreign keys change
 //!                                     trail   whether the log continues the applied history
@@ -16,6 +16,7 @@
 mod bookkeeping;
 mod cascades;
 mod cell;
+mod columns;
 mod crashes;
 mod decoder;
 mod fault;

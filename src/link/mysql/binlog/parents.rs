@@ -10,9 +10,10 @@ use super::decoder::Definitions;
 use super::images::{Image, RowEventForm, for_each_row};
 use super::input::Input;
 use super::table_map::Columns;
-use crate::mysql::foreign_keys::{Reach, Relation};
+use crate::mysql::foreign_keys::{Descent, Reach, Relation};
+use crate::mysql::table::MysqlColumn;
 use crate::mysql::value::MysqlType;
-use crate::source::Reference;
+use crate::source::{ParentKey, Reference};
 
 /// The logged columns of a parent table, with the keys that refer to it.
 pub struct Parent {
@@ -24,6 +25,8 @@ struct Key {
     /// The indexes of the referenced cells. `None` if the log lacks their names.
     referenced: Option<Vec<usize>>,
     children: Vec<Children>,
+    /// The keys through which the deletion of these children continues.
+    descents: Vec<Arc<ParentKey>>,
     reach: Reach,
 }
 
@@ -42,7 +45,11 @@ impl Parent {
         for relation in relations {
             let find = |name: &String| logged.names.iter().position(|logged| logged.to_lowercase() == *name);
             let referenced = relation.key.referenced.iter().map(find).collect();
-            let mut key = Key { referenced, children: Vec::new(), reach: relation.reach.clone() };
+            let mut key = Key { referenced, children: Vec::new(), descents: Vec::new(), reach: relation.reach.clone() };
+            match relation.descents.iter().map(|descent| parent_key(descent, definitions)).collect() {
+                Some(descents) => key.descents = descents,
+                None => key.reach.on_delete.extend(relation.descents.iter().map(|descent| descent.child)),
+            }
             for &table in &relation.children {
                 let found =
                     key.referenced.as_ref().and_then(|it| Children::new(table, relation, &logged, it, definitions));
@@ -55,7 +62,7 @@ impl Parent {
         }
 
         let primary = Some(logged.primary).filter(|primary| !primary.is_empty());
-        keys.push(Key { referenced: primary, children: Vec::new(), reach: hidden.clone() });
+        keys.push(Key { referenced: primary, children: Vec::new(), descents: Vec::new(), reach: hidden.clone() });
         Parent { cells: logged.cells, keys }
     }
 
@@ -69,7 +76,11 @@ impl Parent {
     }
 
     fn add_deletions(&self, form: RowEventForm, input: Input<'_>, cascades: &mut Cascades) {
-        self.keys.iter().for_each(|key| cascades.add_tables(&key.reach.on_delete));
+        for key in &self.keys {
+            cascades.add_tables(&key.reach.on_delete);
+            cascades.descents.extend(key.descents.iter().cloned());
+        }
+
         let all = || self.keys.iter().flat_map(|key| key.children.iter().map(move |children| (key, children)));
         if all().next().is_none() {
             return;
@@ -131,21 +142,10 @@ impl Children {
         let mut columns = Vec::new();
         let mut cells = Vec::new();
         for (name, &index) in relation.key.columns.iter().zip(referenced) {
-            let column = definition.columns.iter().find(|column| column.name.to_lowercase() == name.to_lowercase())?;
+            let column = definition.column(name)?;
             let cell = logged.cell_as(index, column);
-            let is_comparable = match cell.kind {
-                // The server compares labels by their numbers, and has two zeros of a float.
-                MysqlType::Enum(..)
-                | MysqlType::Set(_)
-                | MysqlType::Float
-                | MysqlType::Double
-                | MysqlType::Rounded(_)
-                | MysqlType::Other => false,
-                MysqlType::Text(_) => matches!(column.kind, MysqlType::Text(_)),
-                kind => kind == column.kind,
-            };
             columns.push(column.name.clone());
-            cells.push(is_comparable.then_some(cell)?);
+            cells.push(are_comparable(cell.kind, column.kind).then_some(cell)?);
         }
         Some(Children { table, columns: columns.into(), cells })
     }
@@ -160,4 +160,36 @@ impl Children {
         let is_exact = !self.cells.iter().any(|cell| matches!(cell.kind, MysqlType::Text(_)));
         Some(Reference { columns: self.columns.clone(), values, is_exact })
     }
+}
+
+/// Whether a child has the JSON of its parent's value, apart from the collation of a text.
+fn are_comparable(parent: MysqlType, child: MysqlType) -> bool {
+    match parent {
+        // The server compares labels by their numbers, and has two zeros of a float.
+        MysqlType::Enum(..) | MysqlType::Set(_) | MysqlType::Other => false,
+        MysqlType::Float | MysqlType::Double | MysqlType::Rounded(_) => false,
+        MysqlType::Text(_) => matches!(child, MysqlType::Text(_)),
+        kind => kind == child,
+    }
+}
+
+/// A foreign key with the names that its columns have in documents. `None` if these documents cannot be compared.
+fn parent_key(descent: &Descent, definitions: Definitions<'_>) -> Option<Arc<ParentKey>> {
+    let Descent { parent, child, key } = descent;
+    let tables = [definitions(*parent)?, definitions(*child)?];
+    let referenced: Vec<&MysqlColumn> =
+        key.referenced.iter().map(|name| tables[0].column(name)).collect::<Option<_>>()?;
+    let columns: Vec<&MysqlColumn> = key.columns.iter().map(|name| tables[1].column(name)).collect::<Option<_>>()?;
+    if !referenced.iter().zip(&columns).all(|(parent, child)| are_comparable(parent.kind, child.kind)) {
+        return None;
+    }
+
+    let names = |columns: &[&MysqlColumn]| Vec::from_iter(columns.iter().map(|column| column.name.clone()));
+    Some(Arc::new(ParentKey {
+        parent: *parent,
+        referenced: names(&referenced),
+        child: *child,
+        columns: names(&columns).into(),
+        is_exact: !columns.iter().any(|column| matches!(column.kind, MysqlType::Text(_))),
+    }))
 }

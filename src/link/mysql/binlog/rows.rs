@@ -57,7 +57,8 @@ impl RowLayout {
 
         // `to.exclude` may have only the name that a logged column has got later.
         let has_former_name = columns.iter().any(|(name, _)| declared().all(|column| column.name != *name));
-        let may_reveal = has_former_name && declared().any(|it| !it.is_needed && !logged.names.contains(&it.name));
+        let lacks_excluded = declared().any(|it| !it.is_needed && !logged.names.contains(&it.name));
+        let may_reveal = has_former_name && lacks_excluded && scope.part(table).included.is_empty();
         let shape = if may_reveal { None } else { shape_of(scope, table, columns).ok() };
 
         Ok(RowLayout {
@@ -71,7 +72,7 @@ impl RowLayout {
     }
 
     /// False if the rows give no documents, as those from before a change of the key. The table then needs a copy, which
-    /// stops the link unless the present columns fit.
+    /// waits until the present columns fit.
     pub fn fits_definition(&self) -> bool {
         self.shape.is_some()
     }

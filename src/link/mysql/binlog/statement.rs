@@ -13,6 +13,8 @@ pub const QUERY: u8 = 2;
 pub const LOAD_QUERY: u8 = 18;
 /// MariaDB's event for a compressed statement.
 pub const COMPRESSED_QUERY: u8 = 165;
+/// The bits of `STRICT_TRANS_TABLES` and `STRICT_ALL_TABLES` in `sql_mode`.
+const STRICT_MODES: u64 = 3 << 21;
 
 /// What a statement does. Savepoints have their names, and XA transactions their ids.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -84,6 +86,9 @@ impl Statement {
             ["xa", "rollback", ..] => Statement::XaRollback(id()),
             _ => {
                 let mut targets = StatementTargets::for_statement(tokens(text, mode), schema);
+                if mode & STRICT_MODES == 0 {
+                    targets.columns.iter_mut().for_each(|(_, change)| change.allow_losses());
+                }
                 match SideEffects::for_statement(tokens(text, mode), schema) {
                     SideEffects::None => {}
                     SideEffects::Bookkeeping => targets.bookkeeping = all_names(tokens(text, mode), schema),

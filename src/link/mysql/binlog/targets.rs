@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::BitOr;
 
+use super::columns::ColumnChange;
 use crate::mysql::foreign_keys::{TableName, table_name};
 use crate::mysql::tokens::SqlToken;
 
@@ -29,10 +30,13 @@ impl TableEffect {
     pub const COLUMNS: TableEffect = TableEffect(4);
     /// The statement changes foreign keys from or to the table.
     pub const KEYS: TableEffect = TableEffect(8);
+    /// The statement may also remove a foreign key that the link has never seen.
+    pub const LOST_KEYS: TableEffect = TableEffect(16 | TableEffect::KEYS.0);
 
     const NONE: TableEffect = TableEffect(0);
     const WRITE: TableEffect = TableEffect(TableEffect::ROWS.0 | TableEffect::CASCADES.0);
-    const REPLACEMENT: TableEffect = TableEffect(TableEffect::ROWS.0 | TableEffect::COLUMNS.0 | TableEffect::KEYS.0);
+    const REPLACEMENT: TableEffect =
+        TableEffect(TableEffect::ROWS.0 | TableEffect::COLUMNS.0 | TableEffect::LOST_KEYS.0);
     const ANY: TableEffect = TableEffect(TableEffect::WRITE.0 | TableEffect::REPLACEMENT.0);
 
     /// Whether it includes another effect.
@@ -68,6 +72,8 @@ pub struct StatementTargets {
     pub has_side_effects: bool,
     /// The columns that it renames, each with its former and its new name.
     pub renames: Vec<(String, String)>,
+    /// The columns through which it may change rows, each with its table.
+    pub columns: Vec<(TableName, ColumnChange)>,
 }
 
 impl StatementTargets {
@@ -120,6 +126,7 @@ impl StatementTargets {
         self.databases.extend(other.databases);
         self.has_side_effects |= other.has_side_effects;
         self.renames.extend(other.renames);
+        self.columns.extend(other.columns);
         self
     }
 
@@ -171,9 +178,13 @@ impl TargetFinder<'_> {
 
     /// Adds the table that these tokens begin with.
     fn add_first(&mut self, tokens: &[SqlToken], effect: TableEffect) {
+        self.targets.add(self.first_table(tokens), effect);
+    }
+
+    fn first_table(&self, tokens: &[SqlToken]) -> TableName {
         let (name, _) = split_name(tokens);
         let schema = name.first().filter(|_| name.len() == 3).and_then(SqlToken::name).unwrap_or(self.default);
-        self.targets.add(table_name(schema, name.last().and_then(SqlToken::name).unwrap_or_default()), effect);
+        table_name(schema, name.last().and_then(SqlToken::name).unwrap_or_default())
     }
 
     /// `CREATE`, `ALTER` or `DROP`.
@@ -213,7 +224,16 @@ impl TargetFinder<'_> {
             depth += nesting(token);
             depth == 0 && *token == SqlToken::Sign(',')
         };
+        let table = self.first_table(name);
         for clause in clauses.split(ends_clause) {
+            if let Some(changes) = column_changes(clause) {
+                // A foreign key follows the rename of its column.
+                let keys = if changes.len() > 1 { TableEffect::KEYS } else { effect_on_keys(clause) };
+                effect = effect | TableEffect::COLUMNS | keys;
+                self.targets.columns.extend(changes.into_iter().map(|change| (table.clone(), change)));
+                continue;
+            }
+
             match effect_of_clause(clause) {
                 Some(known) => effect = effect | known,
                 None => {
@@ -226,6 +246,14 @@ impl TargetFinder<'_> {
         self.add_first(name, effect);
         self.targets.renames = renames(clauses);
     }
+}
+
+/// The columns of a clause that changes nothing else.
+fn column_changes(clause: &[SqlToken]) -> Option<Vec<ColumnChange>> {
+    let words: Vec<&str> = clause.iter().map(SqlToken::word).collect();
+    let changes_table = words.iter().any(|word| matches!(*word, "primary" | "partition" | "json_valid"));
+    let is_about_column = matches!(words[..], ["drop" | "modify" | "change", ..] | ["rename", "column", ..]);
+    ColumnChange::of_clause(clause).filter(|_| is_about_column && !changes_table)
 }
 
 /// What one clause of `ALTER TABLE` does to that table. `None` if it may do anything, also to other tables.
@@ -259,7 +287,11 @@ fn effect_of_clause(clause: &[SqlToken]) -> Option<TableEffect> {
         ["add", "constraint" | "foreign" | "check", ..] if !has("primary") && !has("json_valid") => {
             TableEffect::COLUMNS | keys
         }
-        ["drop", "foreign" | "constraint" | "check", ..] => TableEffect::COLUMNS | TableEffect::KEYS,
+        ["drop", "foreign" | "constraint" | "check", ..] => TableEffect::COLUMNS | TableEffect::LOST_KEYS,
+        // The comparison of the definitions finds a new column.
+        ["add", ..] if !["primary", "json_valid", "versioning", "partition"].into_iter().any(has) => {
+            TableEffect::COLUMNS | keys
+        }
         ["add" | "drop" | "modify", ..] => TableEffect::ROWS | TableEffect::COLUMNS | keys,
         ["change", ..] | ["rename", "column", ..] | ["convert", "to", ..] => TableEffect::REPLACEMENT,
         _ => return None,

@@ -200,7 +200,10 @@ fn statements_name_their_tables() {
         ("DELETE t FROM (SELECT 1 FROM x WHERE 1) y, t WHERE id IN (SELECT id FROM u)", 0, "shop", "t"),
     ] {
         let found = targets(text, mode, schema);
-        let is_changed = |name: &&str| found.effect_on(&table_name("shop", name)).has(TableEffect::ROWS);
+        let is_changed = |name: &&str| {
+            let table = table_name("shop", name);
+            found.effect_on(&table).has(TableEffect::ROWS) || found.columns.iter().any(|(changed, _)| *changed == table)
+        };
         assert_eq!(["t", "u"].into_iter().filter(is_changed).collect::<String>(), expected, "{text}");
         text.char_indices().for_each(|(at, _)| drop(targets(&text[..at], mode, schema)));
     }
@@ -221,18 +224,24 @@ fn only_some_statements_change_rows_or_foreign_keys() {
         ("ALTER TABLE t ADD FOREIGN KEY (p) REFERENCES u (id) ON DELETE SET NULL", "keys"),
         ("ALTER TABLE t DROP FOREIGN KEY c", "keys"),
         ("ALTER IGNORE TABLE t ADD UNIQUE (v)", "rows"),
-        ("ALTER TABLE t ADD INDEX (v), DROP w", "rows"),
+        ("ALTER TABLE t ADD INDEX (v), DROP w", "column"),
+        ("ALTER TABLE t ADD COLUMN w INT NOT NULL DEFAULT 1 AFTER id, ADD x ENUM('a')", ""),
+        ("ALTER TABLE t MODIFY COLUMN `w` VARCHAR(9) NULL", "column"),
+        ("ALTER TABLE t ADD w INT PRIMARY KEY", "rows"),
+        ("ALTER TABLE t DROP PRIMARY KEY", "rows"),
         ("ALTER TABLE t DROP PARTITION p", "rows"),
         ("ALTER TABLE t ADD CHECK (json_valid(v))", "rows"),
         ("ALTER TABLE t COMMENT 'x' ENGINE = BLACKHOLE", "rows keys"),
-        ("ALTER TABLE t RENAME COLUMN a TO b", "rows keys"),
+        ("ALTER TABLE t RENAME COLUMN a TO b", "keys column column"),
         ("INSERT INTO t VALUES (1)", "rows"),
         ("INSERT INTO t VALUES (1) ON DUPLICATE KEY UPDATE id = 2", "rows cascades"),
         ("SET STATEMENT max_statement_time = 1 FOR DELETE FROM t", "rows cascades keys"),
     ] {
-        let effect = targets(text, 0, "shop").effect_on(&table_name("shop", "t"));
+        let targets = targets(text, 0, "shop");
+        let effect = targets.effect_on(&table_name("shop", "t"));
         let parts = [(TableEffect::ROWS, "rows"), (TableEffect::CASCADES, "cascades"), (TableEffect::KEYS, "keys")];
-        let found: Vec<&str> = parts.iter().filter(|(part, _)| effect.has(*part)).map(|(_, name)| *name).collect();
+        let mut found: Vec<&str> = parts.iter().filter(|(part, _)| effect.has(*part)).map(|(_, name)| *name).collect();
+        found.extend(targets.columns.iter().map(|_| "column"));
         assert_eq!(found.join(" "), expected, "{text}");
     }
 }
