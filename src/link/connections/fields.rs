@@ -93,6 +93,11 @@ impl ConnectionFields<'_> {
         Ok(Some(url))
     }
 
+    /// Whether `tables` is absent or an empty list.
+    pub fn lacks_tables(&self) -> bool {
+        self.table.get("tables").is_none_or(|tables| tables.as_array().is_some_and(Vec::is_empty))
+    }
+
     /// The tables that may use the connection.
     pub fn tables(&self) -> Result<Vec<String>, String> {
         let wrong = || format!("`tables` must list 1 to {TABLES_MAX} tables that may use it, such as [\"orders\"]");

@@ -112,6 +112,11 @@ impl Connections {
         Ok(self.systems.get(name).map(|connection| &connection.target))
     }
 
+    /// The tables whose links may use a connection.
+    pub(crate) fn allowed_tables(&self, name: &str) -> &[String] {
+        self.systems.get(name).map_or(&[], |connection| &connection.tables)
+    }
+
     /// The connections of a link by name, if the link may use them.
     ///
     /// Errors: `INVALID_REQUEST`.
@@ -152,7 +157,9 @@ fn parse(bytes: &[u8], folder: &Path) -> Result<Connections, String> {
         }
 
         let target = ConnectionTarget::parse(&fields).map_err(failed)?;
-        let tables = fields.tables().map_err(failed)?;
+        // `link check --schema` finds the tables of a database. Until the file lists them, it permits no link.
+        let is_database = matches!(target, ConnectionTarget::Mysql(_) | ConnectionTarget::Postgres(_));
+        let tables = if is_database && fields.lacks_tables() { Vec::new() } else { fields.tables().map_err(failed)? };
         connections.systems.insert(name, Connection { target, tables });
     }
     Ok(connections)

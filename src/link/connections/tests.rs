@@ -35,6 +35,15 @@ fn a_file_from_any_editor_permits_only_its_own_connections_and_tables() {
 }
 
 #[test]
+fn a_database_without_tables_permits_no_link() {
+    let link = toml::from_str("from.connections = ['a']\ntables.t = { from = 's.t', key = '{id}' }").unwrap();
+    for tables in ["", "tables = []"] {
+        let connections = Connections::parse(&format!("[a]\nurl = 'mysql://u@127.0.0.1'\n{tables}")).unwrap();
+        assert!(connections.for_link(&link).unwrap_err().message.contains("add it to `tables`"));
+    }
+}
+
+#[test]
 fn errors_name_the_mistake_and_repeat_no_value() {
     let folder = TempDir::new().unwrap();
     for (fields, words) in [

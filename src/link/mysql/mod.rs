@@ -39,6 +39,7 @@ mod value;
 mod warnings;
 mod xa;
 
+pub use self::check::corrections;
 pub use self::connect::{connect, failure, quoted};
 pub use self::listing::list_tables;
 pub use self::source::source;

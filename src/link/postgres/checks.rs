@@ -155,7 +155,7 @@ impl CatalogCheck<'_> {
             self.problems.correct(cause, format!("GRANT USAGE ON SCHEMA {schema} TO {user}"));
         }
         if linked.used_columns().any(|column| !column.is_readable) {
-            self.problems.correct(cause, format!("GRANT SELECT ON {} TO {user}", table.name));
+            self.problems.correct_table(cause, "GRANT SELECT ON ".into(), &table.name, format!(" TO {user}"));
         }
         if table.hides_rows {
             self.problems.correct("row security hides rows from the user", format!("ALTER ROLE {user} BYPASSRLS"));
@@ -207,19 +207,14 @@ impl CatalogCheck<'_> {
     fn publish(&mut self, tables: &[&LinkedTable]) {
         let tables = || tables.iter().map(|linked| &linked.table);
         let Some(publication) = &self.catalog.publication else {
-            let names = Vec::from_iter(tables().map(|table| table.name.as_str())).join(", ");
-            let list = if names.is_empty() { names } else { format!(" FOR TABLE {names}") };
-            let options =
-                if self.version >= VERSION_WITH_GENERATED { &[VIA_ROOT, WITH_GENERATED][..] } else { &[VIA_ROOT] };
-            let statement = format!("CREATE PUBLICATION {}{list} WITH ({})", self.publication, options.join(", "));
-            return self.problems.correct("the publication is missing", statement);
+            return self.create_publication(&Vec::from_iter(tables().map(|table| table.name.as_str())));
         };
 
         if tables().any(|table| table.kind == 'p') && !publication.via_root {
             self.alter("the publication names partitions instead of their table", &format!("SET ({VIA_ROOT})"));
         }
         for table in tables().filter(|table| table.entries.is_empty()) {
-            self.alter("the publication lacks tables", &format!("ADD TABLE {}", table.name));
+            self.add_table("the publication lacks tables", &table.name);
         }
 
         let is_listed =
@@ -237,6 +232,24 @@ impl CatalogCheck<'_> {
                         four operations";
             self.problems.refuse(text.into());
         }
+    }
+
+    fn create_publication(&mut self, tables: &[&str]) {
+        let cause = "the publication is missing";
+        // The links of a script can share a publication, so each adds its tables by a statement of its own.
+        let (listed, added) = tables.split_at(if self.problems.is_for_script() { 0 } else { tables.len() });
+
+        let list = if listed.is_empty() { String::new() } else { format!(" FOR TABLE {}", listed.join(", ")) };
+        let options =
+            if self.version >= VERSION_WITH_GENERATED { &[VIA_ROOT, WITH_GENERATED][..] } else { &[VIA_ROOT] };
+        let statement = format!("CREATE PUBLICATION {}{list} WITH ({})", self.publication, options.join(", "));
+        self.problems.correct(cause, statement);
+        added.iter().for_each(|table| self.add_table(cause, table));
+    }
+
+    fn add_table(&mut self, cause: &str, table: &str) {
+        let start = format!("ALTER PUBLICATION {} ADD TABLE ", self.publication);
+        self.problems.correct_table(cause, start, table, String::new());
     }
 
     fn alter(&mut self, cause: &str, action: &str) {

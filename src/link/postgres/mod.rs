@@ -19,6 +19,7 @@
 //! | `visibility`, `rows` | read the tables for sweeps |
 //! | `server` | combines these parts into a source |
 //! | `listing` | lists the tables of a schema, for a printed definition |
+//! | `script` | finds the statements for `link check --sql` |
 //!
 //! Invariants
 //! - The slot advances only to positions that the runner has confirmed.
@@ -41,6 +42,7 @@ mod pgoutput;
 mod problems;
 mod receiver;
 mod rows;
+mod script;
 mod server;
 mod session;
 mod settings;
@@ -56,6 +58,7 @@ mod visibility;
 
 pub use self::connection::{connect, quoted};
 pub use self::errors::failure;
-pub use self::listing::{Refusals, list_tables};
+pub use self::listing::list_tables;
+pub use self::script::corrections;
 pub use self::server::source;
 pub use self::slot::{remove, retained};

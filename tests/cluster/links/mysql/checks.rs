@@ -71,7 +71,7 @@ pub async fn run(engine: Engine) {
         FOREIGN KEY (parentId) REFERENCES parent (id) ON DELETE CASCADE)";
     server.sql(mixed_case).await;
     let said = site.run("link check --schema db/shop --connections connections.toml").said();
-    assert!(said.contains("{{{parentId}}}/{id}"), "{said}");
+    assert!(said.contains(r#"key = "{id}", include = ["id", "parentId"]"#), "{said}");
 
     refuses(&fixture, "ignored.t", &["omits the database ignored"]);
     site.check(&definition("t", fixture.choose("SHOP.Parent", "shop.parent"), "{id}")).ok();
