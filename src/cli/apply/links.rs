@@ -13,6 +13,7 @@ use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{ChangeLinkRequest, CreateLinkRequest, LinkAction, ObjectKind};
 
 use super::file::Name;
+use super::link_effects;
 use super::plan::ApplyPlan;
 use crate::common::exit::{Ended, Stop};
 
@@ -114,6 +115,14 @@ pub fn creations(plan: &mut ApplyPlan<'_>) -> Ended<()> {
             plan.refuse(place, error.message);
         }
 
+        link_effects::refuse_shared_tables(plan, place, link)?;
+
+        // Programs apply definitions without `include` unattended, so these get warnings instead of a confirmation.
+        let mut losses = old.map(|old| link_effects::losses(plan, old, link)).unwrap_or_default();
+        if link.required_level() < Level::LINK_COLUMNS {
+            losses.drain(..).for_each(|loss| plan.warn(place, loss));
+        }
+
         // An altered link stays paused, so the expected definition must say so.
         let mut after = json!(link);
         if stored.get(name).is_some_and(|(_, paused)| *paused) {
@@ -133,6 +142,7 @@ pub fn creations(plan: &mut ApplyPlan<'_>) -> Ended<()> {
         if let Some(cost) = copied(name, old, link) {
             step.causes(cost);
         }
+        losses.iter().for_each(|loss| step.loses(loss));
     }
 
     let links = plan.names(ObjectKind::Link).count();
@@ -149,10 +159,16 @@ fn copied(name: &str, old: Option<&Link>, link: &Link) -> Option<String> {
         return Some(format!("copies all rows from {from} to {to}"));
     };
 
-    let mapping = |part: Link| (part.from.tables, part.to.table, part.to.key, part.to.exclude);
-    let kept: Vec<_> = normal(name, old).parts().into_iter().map(mapping).collect();
-    let changed = normal(name, link).parts().into_iter().map(mapping).filter(|part| !kept.contains(part));
-    let tables: Vec<String> = changed.map(|(_, table, ..)| table).collect();
+    let mappings = |link: Link| {
+        let mapping = |part: Link| {
+            let include = link.tables.get(part.table()).map(|entry| entry.include.clone()).unwrap_or_default();
+            (part.to.table, part.from.tables, part.to.key, part.to.exclude, include)
+        };
+        Vec::from_iter(link.parts().into_iter().map(mapping))
+    };
+    let kept = mappings(normal(name, old));
+    let changed = mappings(normal(name, link)).into_iter().filter(|part| !kept.contains(part));
+    let tables: Vec<String> = changed.map(|(table, ..)| table).collect();
     (!tables.is_empty()).then(|| format!("copies the rows of {}", tables.join(", ")))
 }
 
@@ -168,7 +184,7 @@ pub fn stored(plan: &ApplyPlan<'_>) -> Ended<BTreeMap<String, (Link, bool)>> {
     plan.names(ObjectKind::Link).map(read).collect()
 }
 
-/// A form for comparisons, in which units, stated defaults and the order of `exclude` make no difference.
+/// A form for comparisons, in which units, stated defaults and the order of columns make no difference.
 fn normal(name: &str, link: &Link) -> Link {
     let mut normal = link.clone();
     let in_ms = |time: Duration| Some(time.as_millis().to_string());
@@ -179,6 +195,9 @@ fn normal(name: &str, link: &Link) -> Link {
     normal.to.path = Some(link.path(name).to_owned());
     normal.from.format.get_or_insert_default();
     normal.to.exclude.sort();
-    normal.tables.values_mut().for_each(|table| table.exclude.sort());
+    for table in normal.tables.values_mut() {
+        table.exclude.sort();
+        table.include.sort();
+    }
     normal
 }

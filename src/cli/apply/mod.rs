@@ -4,10 +4,13 @@
 //! and `roles` compare the two, and add steps to a `plan`. `show` describes the steps, `rights`, `row_rules` and
 //! `rehearsal` check them, and `steps` sends them. Each is an ordinary request with the condition that its objects are
 //! still as the plan saw them. If no step is left, `pending` checks that the views serve. `export` writes a file.
+//! `link_effects` finds what a changed link does to its readers, `waiting` serves `--wait`, and `view_files` reads and
+//! writes the views of a derived file.
 
 mod exact;
 mod export;
 mod file;
+mod link_effects;
 mod links;
 mod locality;
 mod pending;
@@ -22,6 +25,8 @@ mod settings;
 mod show;
 mod steps;
 mod tables;
+mod view_files;
+mod waiting;
 
 use std::path::PathBuf;
 
@@ -31,10 +36,14 @@ use trivet_client::{CallerRights, Client};
 use trivet_wire::proto::v1::{ListObjectsResponse, ObjectKind};
 
 use self::file::ApplyFile;
+pub use self::file::DeclaredView;
 use self::plan::{ApplyOptions, ApplyPlan};
 use self::row_rules::RowRules;
+pub use self::view_files::{read_views, view_section};
+use self::waiting::Waiting;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::{Global, Output};
+use crate::common::wait::{WaitArgs, describe_wait};
 use crate::common::{files, text};
 use crate::security::approvals::report_proposed;
 
@@ -48,8 +57,16 @@ const FILE_BYTES_MAX: usize = 16 << 20;
 /// the file.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  trivet apply --export > shop.toml\n  trivet apply shop.toml --dry-run\n  trivet apply shop.toml\n  trivet apply shop.toml --check --prune"
+    after_help = "Examples:\n  trivet apply --export > shop.toml\n  trivet apply shop.toml --dry-run\n  trivet apply shop.toml --wait\n  trivet apply shop.toml --check --prune"
 )]
+#[command(mut_arg(
+    "wait",
+    describe_wait(
+        "Create views after links have filled their tables, and wait up to this long until all serve; exits with 4 if it takes longer",
+        None
+    )
+))]
+#[command(mut_arg("wait", |wait| wait.conflicts_with("mode")), mut_arg("timeout", |it| it.conflicts_with("mode")))]
 pub struct Args {
     /// File in TOML; '-' reads the standard input
     #[arg(required_unless_present = "export")]
@@ -72,9 +89,11 @@ pub struct Args {
     /// Also turn existing rules on or off as the file says, remove shares and ends that it omits, and prune switches that are off
     #[arg(long)]
     switches: bool,
-    /// Confirm the steps that drop an object, empty a view, shorten a history or a time to live, or remove voters
+    /// Confirm the steps that drop an object, empty a view, shorten a history or a time to live, remove voters, or take keys, tables or used columns from a link
     #[arg(long)]
     yes: bool,
+    #[command(flatten)]
+    wait: WaitArgs,
     /// The same as -o json
     #[arg(long)]
     json: bool,
@@ -100,13 +119,24 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let file = file.map_err(|why| Stop::error(why).about(path.display()))?;
 
     let client = global.connect().await?;
-    let options = ApplyOptions { prune: args.prune, switches: args.switches, level: client.level(), now_ms };
+    let mut waiting = args.wait.limit().map(|limit| Waiting::new(&file, limit));
+    let options = ApplyOptions {
+        prune: args.prune,
+        switches: args.switches,
+        waits: waiting.is_some(),
+        level: client.level(),
+        now_ms,
+    };
     let list = client.admin().objects().await?;
     let has_tls = list.tls;
     let caller = client.admin().rights().await?;
 
     let mut plan = make_plan(&file, list, options, &caller, &client, global).await?;
     let mut refusals = rights::check(&plan.steps, caller, RowRules::load(&plan, &client, global).await?);
+    let runs = !args.dry_run && !args.propose && !args.check;
+    if runs && waiting.is_none() {
+        waiting::warn_of_early_views(&mut plan);
+    }
     if args.dry_run {
         // A reviewer may preview the steps that another caller will run.
         plan.warnings.extend(refusals.by_rights.take().map(|stop| stop.message));
@@ -116,6 +146,9 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 
     let number = text::count(plan.steps.len(), "step");
     let is_blocked = !plan.obstacles.is_empty();
+    if let Some(waiting) = waiting.as_mut().filter(|_| plan.steps.is_empty() && !is_blocked) {
+        waiting.finish(&client, global).await?;
+    }
     if !plan.pending.is_empty() {
         let summary =
             format!("no step is left, but these views do not serve as in the file: {}", plan.pending.join(", "));
@@ -128,7 +161,6 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         return summarize(&plan, 0, "nothing done", global).map(|()| Exit::Error);
     }
 
-    let runs = !args.dry_run && !args.propose;
     if runs && !args.yes && plan.steps.iter().any(|step| step.destroys) {
         preview(&plan, &format!("{number}; nothing done"), Exit::Usage, global)?;
         return Err(Stop::usage("a step causes a loss; add --yes to confirm"));
@@ -162,7 +194,13 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     }
 
     let mut done = 0;
-    let ended = if checked.is_ok() { steps::run(&plan.steps, &mut done, &client, global).await } else { checked };
+    let mut ended = checked;
+    if ended.is_ok() {
+        ended = steps::run(&plan.steps, &mut done, waiting.as_mut(), &client, global).await;
+    }
+    if let Some(waiting) = waiting.as_mut().filter(|_| ended.is_ok()) {
+        ended = waiting.finish(&client, global).await;
+    }
     if ended.is_ok() || global.json() {
         summarize(&plan, done, &format!("{number} done"), global)?;
     }
@@ -193,9 +231,15 @@ async fn make_plan<'a>(
     links::warn_of_stops(&mut plan, &admin).await;
     tables::tables(&mut plan)?;
     tables::warn_of_zones(&mut plan, &admin).await?;
+    if options.waits {
+        links::creations(&mut plan)?;
+    }
     tables::views(&mut plan, client).await?;
     locality::localities(&mut plan, &admin).await?;
-    links::creations(&mut plan)?;
+    if !options.waits {
+        links::creations(&mut plan)?;
+    }
+    link_effects::warn_of_views_across_links(&mut plan)?;
     let unread = rows::rows(&mut plan, client, global).await?;
     tables::prune_views(&mut plan);
 
@@ -207,7 +251,7 @@ async fn make_plan<'a>(
     roles::revokes(&mut plan, caller)?;
     rehearsal::refuse_mirrored(&mut plan, client).await;
 
-    if plan.steps.is_empty() && plan.obstacles.is_empty() {
+    if plan.steps.is_empty() && plan.obstacles.is_empty() && !options.waits {
         pending::find(&mut plan, &admin).await;
     }
     Ok(plan)

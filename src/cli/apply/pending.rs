@@ -6,12 +6,13 @@ use std::time::Duration;
 
 use futures::{StreamExt, stream};
 use trivet_base::catalog::change::name_of_next;
-use trivet_base::runtime::{Attempts, Clock};
+use trivet_base::runtime::{Attempts, Clock, Instant};
 use trivet_base::types::{Reason, Result};
 use trivet_client::Admin;
 use trivet_wire::admin::{ViewDetails, ViewState};
 use trivet_wire::proto::v1::{CatalogObject, ObjectKind};
 
+use super::file::ApplyFile;
 use super::plan::ApplyPlan;
 
 /// How long a run waits for views that are being built. So a check right after a small change passes.
@@ -23,21 +24,13 @@ const VIEWS_AT_ONCE: usize = 16;
 
 /// Notes the views of the file that do not serve by its definition, and warns of those that have stopped.
 pub async fn find(plan: &mut ApplyPlan<'_>, admin: &Admin) {
-    let clock = Clock::system();
-    let deadline = clock.now() + BUILD_WAIT_MAX;
-    let attempts = || Attempts::until(&clock, deadline, POLL_EVERY);
-
     let places = plan.file.views.keys();
     let views: Vec<_> =
         places.filter_map(|it| Some((it, plan.object(ObjectKind::View, it.get_ref())?.clone()))).collect();
-    let descriptions = stream::iter(&views).map(|(_, object)| wait_for_build(admin, object, attempts()));
-    let seen: Vec<_> = descriptions.buffered(VIEWS_AT_ONCE).collect().await;
+    let deadline = Clock::system().now() + BUILD_WAIT_MAX;
+    let verdicts = judge_all(views.iter().map(|(_, object)| object).collect(), admin, deadline).await;
 
-    for ((place, object), seen) in views.iter().zip(seen) {
-        let (serves, trouble) = match seen {
-            Ok(view) => judge(object, &view),
-            Err(error) => (false, Some(format!("cannot check whether the view {place} serves ({error})"))),
-        };
+    for ((place, _), (serves, trouble)) in views.iter().zip(verdicts) {
         if let Some(trouble) = trouble {
             plan.warn(place, trouble);
         }
@@ -45,6 +38,31 @@ pub async fn find(plan: &mut ApplyPlan<'_>, admin: &Admin) {
             plan.pending.push(place.to_string());
         }
     }
+}
+
+/// Waits for the builds of the file's views. Returns the cause for each view that does not serve by its definition.
+pub async fn wait_until(file: &ApplyFile, objects: &[CatalogObject], admin: &Admin, deadline: Instant) -> Vec<String> {
+    let is_declared = |it: &&CatalogObject| it.kind() == ObjectKind::View && file.views.contains_key(it.name.as_str());
+    let views: Vec<&CatalogObject> = objects.iter().filter(is_declared).collect();
+    let verdicts = judge_all(views.clone(), admin, deadline).await;
+
+    let unexplained = |name: &str| format!("the view {name} does not serve yet; see `trivet view describe {name}`");
+    let failed = views.iter().zip(verdicts).filter(|(_, (serves, _))| !serves);
+    failed.map(|(view, (_, trouble))| trouble.unwrap_or_else(|| unexplained(&view.name))).collect()
+}
+
+/// The result of [`judge`] for each view, once its build has ended or the deadline has passed.
+async fn judge_all(views: Vec<&CatalogObject>, admin: &Admin, deadline: Instant) -> Vec<(bool, Option<String>)> {
+    let clock = Clock::system();
+    let attempts = || Attempts::until(&clock, deadline, POLL_EVERY);
+    let descriptions = stream::iter(&views).map(|object| wait_for_build(admin, object, attempts()));
+    let seen: Vec<_> = descriptions.buffered(VIEWS_AT_ONCE).collect().await;
+
+    let verdict = |(object, seen): (&&CatalogObject, Result<ViewDetails>)| match seen {
+        Ok(view) => judge(object, &view),
+        Err(error) => (false, Some(format!("cannot check whether the view {} serves ({error})", object.name))),
+    };
+    views.iter().zip(seen).map(verdict).collect()
 }
 
 /// Whether the newest definition of a view serves, and the warning about it. The plan has warned of pauses.
@@ -73,7 +91,7 @@ async fn wait_for_build(admin: &Admin, object: &CatalogObject, mut attempts: Att
         match admin.view(&name).await {
             // The replacement has taken the name of the view, or was dropped.
             Err(error) if error.reason == Reason::UnknownTable && name != object.name => name.clone_from(&object.name),
-            Ok(view) if view.state == ViewState::Building && stop_cause(&view).is_none() => {
+            Ok(view) if is_on_its_way(object, &view) && stop_cause(&view).is_none() => {
                 if !attempts.wait_for_next().await {
                     return Ok(view);
                 }
@@ -81,6 +99,11 @@ async fn wait_for_build(admin: &Admin, object: &CatalogObject, mut attempts: Att
             seen => return seen,
         }
     }
+}
+
+/// Whether a view is being built, or is a complete replacement that has yet to take its name.
+fn is_on_its_way(object: &CatalogObject, view: &ViewDetails) -> bool {
+    view.state == ViewState::Building || (view.state == ViewState::Ready && view.table.table.name != object.name)
 }
 
 fn stop_cause(view: &ViewDetails) -> Option<&str> {

@@ -73,6 +73,8 @@ impl ApplyStep {
 pub struct ApplyOptions {
     pub prune: bool,
     pub switches: bool,
+    /// Whether the run waits for the copies of links before it creates their views.
+    pub waits: bool,
     pub level: Level,
     pub now_ms: u64,
 }

@@ -15,6 +15,7 @@ use trivet_wire::proto::v1::step::Request;
 use super::plan::{ApplyStep, StepAction};
 use super::rows::{REFUSAL_ADVICE, is_refusal};
 use super::show;
+use super::waiting::Waiting;
 use crate::common::exit::{Ended, Stop};
 use crate::common::global::Global;
 use crate::link::check_start;
@@ -25,12 +26,26 @@ const RETRIES_MAX: usize = 10;
 const RETRY_PAUSE: Duration = Duration::from_millis(200);
 
 /// Runs the steps, until one fails. Counts the finished ones in `done`.
-pub async fn run(steps: &[ApplyStep], done: &mut usize, client: &Client, global: &Global) -> Ended<()> {
+pub async fn run(
+    steps: &[ApplyStep],
+    done: &mut usize,
+    mut waiting: Option<&mut Waiting<'_>>,
+    client: &Client,
+    global: &Global,
+) -> Ended<()> {
     let mut left: VecDeque<&ApplyStep> = steps.iter().collect();
     let mut client = client.clone();
     let mut retries = if steps.iter().any(ApplyStep::changes_access) { RETRIES_MAX } else { 0 };
 
     while let Some(step) = left.pop_front() {
+        if let Some(waiting) = &mut waiting
+            && let Err(stop) = waiting.before(step, global).await
+        {
+            let message =
+                format!("{}\nsteps done: {done} of {}; the next run plans the rest", stop.message, steps.len());
+            return Err(Stop { message, ..stop });
+        }
+
         let Err(error) = send(&step.action, &client).await else {
             *done += 1;
             if !global.json() {

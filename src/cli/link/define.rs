@@ -9,32 +9,43 @@ use serde_json::json;
 use trivet_base::catalog::change::LINKS_MAX;
 use trivet_base::types::Link;
 use trivet_client::Admin;
-use trivet_link::Connections;
+use trivet_link::{Connections, Preparation};
 use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{CreateLinkRequest, EarlierChanges, EarlierLink, Step};
 
+use super::derive;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{files, rights};
 
-/// Maximum size of a file with definitions.
-const FILE_BYTES_MAX: usize = 256 << 10;
+/// Maximum size of a file with definitions. A derived file lists the columns of up to 1,000 tables.
+const FILE_BYTES_MAX: usize = 4 << 20;
 
 /// Tests the other systems of links from this machine. It needs no cluster, and copies no row.
 ///
-/// For a database, it checks settings, rights and tables, and prints the statements that correct them. With
-/// --schema, it prints a file for `trivet apply` instead, which links all tables of a schema by their own keys.
+/// For a database, it checks settings, rights and tables, and prints the statements that correct them. With --sql,
+/// it prints them as a script for psql or mysql.
+///
+/// With --schema, it prints a file for `trivet apply` instead, with one link that copies tables by their primary keys.
+/// Given views, the file has these views, and only the tables and columns that they use. Otherwise it has the tables
+/// of --tables or of the whole schema, without the columns that look like secrets.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  trivet link check shop.toml --connections /etc/trivet/connections.toml\n  trivet link check --schema db0/shop --connections /etc/trivet/connections.toml > shop.toml"
+    after_help = "Examples:\n  trivet link check --schema db0/shop my-orders.toml --connections connections.toml > shop.toml\n  trivet link check --schema db0/shop --tables orders,lines --connections connections.toml\n  trivet link check shop.toml --connections connections.toml\n  trivet link check shop.toml --sql db0 --connections connections.toml | psql shop"
 )]
 pub struct Check {
-    /// File with the links; '-' reads the standard input
-    #[arg(required_unless_present = "schema")]
-    file: Option<PathBuf>,
+    /// File with the links, or with --schema, files with views; '-' reads the standard input
+    #[arg(value_name = "FILE", required_unless_present = "schema")]
+    files: Vec<PathBuf>,
     /// Print the tables and the link for this schema of a database
-    #[arg(long, value_name = "CONNECTION/SCHEMA", conflicts_with = "file")]
+    #[arg(long, value_name = "CONNECTION/SCHEMA")]
     schema: Option<String>,
+    /// With --schema: the tables to link, besides those of the views
+    #[arg(long, value_name = "NAME,...", value_delimiter = ',', requires = "schema")]
+    tables: Vec<String>,
+    /// Print the SQL that prepares the database of this connection; exits with 1 if that is not enough
+    #[arg(long, value_name = "CONNECTION", conflicts_with_all = ["schema", "tables"])]
+    sql: Option<String>,
     /// File with the connections
     #[arg(long, value_name = "FILE")]
     connections: PathBuf,
@@ -78,6 +89,8 @@ struct WithTables {
     links: BTreeMap<String, Link>,
     #[serde(default, rename = "tables")]
     _tables: BTreeMap<String, BareTable>,
+    #[serde(default, rename = "views")]
+    _views: Option<NoViews>,
 }
 
 /// A section `[tables.NAME]` without fields. The commands for links would ignore any field.
@@ -90,6 +103,19 @@ impl TryFrom<toml::Table> for BareTable {
 
     fn try_from(fields: toml::Table) -> Result<BareTable, &'static str> {
         fields.is_empty().then_some(BareTable).ok_or("this command changes no table: use `trivet apply` for this file")
+    }
+}
+
+/// The sections `[views.NAME]`, which the commands for links would ignore.
+#[derive(Deserialize)]
+#[serde(try_from = "toml::Table")]
+enum NoViews {}
+
+impl TryFrom<toml::Table> for NoViews {
+    type Error = &'static str;
+
+    fn try_from(_: toml::Table) -> Result<NoViews, &'static str> {
+        Err("this command changes no view: use `trivet apply` for this file")
     }
 }
 
@@ -114,11 +140,18 @@ impl From<AmongOthers> for Definitions {
 
 /// Runs `link check`.
 pub async fn check(args: Check, global: &Global) -> Ended {
-    let Some(file) = &args.file else {
-        return print_schema(&args.schema.unwrap_or_default(), &args.connections, global).await;
+    if let Some(place) = &args.schema {
+        return derive::print_file(place, &args.files, &args.tables, &args.connections, global).await;
+    }
+    let [file] = &args.files[..] else {
+        return Err(Stop::usage("only --schema takes several files: check one file with links at a time"));
     };
+
     let links = read::<AmongOthers>(file)?;
     let connections = Connections::read(&args.connections)?;
+    if let Some(connection) = &args.sql {
+        return print_script(&connections, connection, &links, global).await;
+    }
 
     let mut rows = Vec::new();
     let mut exit = Exit::Ok;
@@ -145,20 +178,33 @@ pub async fn check(args: Check, global: &Global) -> Ended {
     Ok(exit)
 }
 
-/// Runs `link check --schema`.
-async fn print_schema(place: &str, connections: &Path, global: &Global) -> Ended {
-    let parts = place.split_once('/').filter(|(_, schema)| !schema.is_empty());
-    let (connection, schema) =
-        parts.ok_or_else(|| Stop::usage("write --schema as CONNECTION/SCHEMA, such as db0/shop or pg/public"))?;
+/// Runs `link check --sql`. It repeats the causes on the standard error, because a pipe hides the comments.
+async fn print_script(
+    connections: &Connections,
+    connection: &str,
+    links: &BTreeMap<String, Link>,
+    global: &Global,
+) -> Ended {
+    let prepared = trivet_link::prepare(connections, connection, links).await;
+    let Preparation { script, corrected, mut remaining, .. } = prepared.map_err(|error| Stop::error(error.message))?;
 
-    let file = trivet_link::define_schema(&Connections::read(connections)?, connection, schema).await;
-    let file = file.map_err(|error| Stop::error(error.message))?;
-    if global.json() {
-        say!("{}", json!({"file": file}));
-    } else {
-        say_text!("{file}");
+    // The check of the tables needs a prepared server.
+    if corrected.is_empty() && remaining.is_empty() {
+        for (name, link) in links.iter().filter(|(_, link)| link.from.connections.iter().any(|it| it == connection)) {
+            let checked = trivet_link::check(connections, name, link).await;
+            checked.iter().flatten().for_each(|note| eprintln!("trivet: link {name}: note: {note}"));
+            remaining.extend(checked.err().map(|error| format!("link {name}: {}", error.message)));
+        }
     }
-    Ok(Exit::Ok)
+
+    corrected.iter().for_each(|cause| eprintln!("trivet: in the script: {cause}"));
+    remaining.iter().for_each(|cause| eprintln!("trivet: not in the script: {cause}"));
+    if global.json() {
+        say!("{}", json!({"script": script, "corrected": corrected, "remaining": remaining}));
+    } else {
+        say_text!("{script}");
+    }
+    Ok(if remaining.is_empty() { Exit::Ok } else { Exit::Error })
 }
 
 /// What a command does with the definitions of a file.
@@ -302,6 +348,7 @@ mod tests {
             ("to = {}\n[links.in]\nfrom.connection = 'hunter2'", "line 5: `from` takes a list"),
             ("to.exclude = 'hunter2'", "line 3: expected a list"),
             ("[tables.orders]\nkey = 'hunter2'", "line 3: this command changes no table"),
+            ("[views.mine]\nkind = 'hunter2'", "this command changes no view"),
             ("", "`to.connection` is missing"),
         ] {
             let error = parse(&format!("{START}{line}")).unwrap_err();

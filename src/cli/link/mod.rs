@@ -1,13 +1,16 @@
-//! The subcommands of `trivet link`: `define` checks, creates and alters links, `steer` pauses and resumes them,
-//! `verify` compares them with their databases, `watch` waits for their runner, `show` prints them, and `runner` runs
-//! them.
+//! The subcommands of `trivet link`: `define` checks, creates and alters links, `derive` writes their definitions,
+//! `steer` pauses and resumes them, `verify` compares them with their databases, `watch` waits for their runner, `show`
+//! prints them, and `runner` runs them.
 
 mod define;
+mod derive;
 mod runner;
 mod show;
 mod steer;
 mod verify;
 mod watch;
+
+use std::time::Duration;
 
 use clap::Subcommand;
 use trivet_base::types::{Error, LinkAction, LinkReport, Reason, Result};
@@ -86,6 +89,16 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Retry(args) => steer::request(args, LinkAction::Retry, global).await,
         Verb::Drop(args) => steer::drop(args, global).await,
     }
+}
+
+/// Waits until a link has applied all changes that its source has now. Dead letters cause only a warning.
+pub async fn wait_for_copy(name: &str, timeout: Duration, global: &Global) -> Ended<()> {
+    let link = watch::LinkWatch::new(name.to_owned(), timeout, global).await?.until_delivered().await?;
+    watch::refuse_stop(&link)?;
+    if let Err(letters) = watch::refuse_dead_letters(&link) {
+        eprintln!("warning: {}", letters.message);
+    }
+    Ok(())
 }
 
 async fn find(client: &Client, name: &str) -> Result<LinkReport> {

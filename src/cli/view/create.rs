@@ -135,6 +135,7 @@ async fn dry_run(
     if let Ok(view) = &planned {
         printed.print_remarks(view);
     }
+    printed.print_links(client, &definition).await;
 
     let sample = PreviewSample::read(client, &definition, rows_max).await;
     printed.print(sample.as_ref().map(PreviewSample::remarks).unwrap_or_default());
@@ -214,6 +215,7 @@ async fn build(
     let dry_run = request.dry_run;
     let mut view = client.admin().create_view(request).await?;
     printed.print_remarks(&view);
+    printed.print_links(client, &view.definition).await;
     // A node of version 0.4.0 sends no findings.
     if let (None, Ok(parsed)) = (&view.documents, Definition::parse_without_expressions(&view.definition)) {
         printed.print(&parsed.remarks(&[], Edition::of_level(client.level())));

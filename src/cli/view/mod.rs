@@ -2,8 +2,9 @@
 //!
 //! `create` builds views, with `preview` for a dry run. `verify` compares them with their sources. `replacement`
 //! compares a new definition with the one that is `serving`. `warnings` prints each finding once, and `sampling`
-//! reads the rows of samples.
+//! reads the rows of samples. `across_links` finds the views whose tables come through different links.
 
+pub mod across_links;
 mod create;
 mod preview;
 mod progress;
@@ -124,7 +125,9 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             } else {
                 hide_expected_shortage(&client, &mut view.table.table).await;
                 say_text!("{}", locality::below_heading(&render::view(&view), &locality::view_line(&locality)));
-                PrintedWarnings::default().print_remarks(&view);
+                let mut printed = PrintedWarnings::default();
+                printed.print_remarks(&view);
+                printed.print_links(&client, &view.definition).await;
             }
             Ok(Exit::Ok)
         }

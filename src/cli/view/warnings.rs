@@ -2,8 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use trivet_client::Client;
 use trivet_wire::admin::ViewDetails;
 
+use super::across_links;
 use crate::common::text;
 
 /// The warnings that a command has printed.
@@ -18,6 +20,11 @@ impl PrintedWarnings {
                 eprintln!("warning: {}", text::show(warning.as_bytes()));
             }
         }
+    }
+
+    /// Prints the warning about a definition whose tables come through different links.
+    pub async fn print_links(&mut self, client: &Client, definition: &str) {
+        self.print(across_links::find(client, definition).await.as_slice());
     }
 
     /// Prints the node's findings that the text of a view's description omits.

@@ -151,6 +151,9 @@ fn valid_command_lines_are_parsed_and_invalid_ones_refused() {
         "trivet table create t --range --shards 3",
         "trivet view create",
         "trivet view create v.toml --wait --dry-run",
+        "trivet apply shop.toml --wait --dry-run",
+        "trivet link check shop.toml --tables orders --connections c.toml",
+        "trivet link check --schema db/shop --sql db --connections c.toml",
         "trivet view create --wait v.toml --dry-run",
         "trivet view create v.toml --timeout 5m --dry-run",
         "trivet view create v.toml --wait 5",
@@ -255,6 +258,7 @@ fn all_commands_that_wait_accept_the_same_forms_and_keep_their_defaults() {
 fn wait_may_precede_an_argument() {
     for (line, same) in [
         ("view create --wait v.toml", "view create v.toml --wait=1d"),
+        ("apply --wait shop.toml", "apply shop.toml --wait=1d"),
         ("view create --wait -", "view create - --wait=1d"),
         ("view create --wait 01.toml", "view create 01.toml --wait=1d"),
         ("view create --wait 5m", "view create 5m --wait=1d"),
