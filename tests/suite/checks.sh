@@ -56,7 +56,7 @@ prepare_cluster_tests() {
   local marks
   marks=$(list_marks "${target[@]}" -- "$@")
   ! grep -qE ' slice (costs|databases|timing)$' <<<"$marks" || test_prerequisites
-  ! grep -qE ' (slice versions|long)$' <<<"$marks" || needs_database_versions
+  ! grep -qE ' (slice (migrations|versions)|long)$' <<<"$marks" || needs_database_versions
   ! grep -qE ' (slice tools|long)$' <<<"$marks" || needs_tools || return 1
 
   # These tests judge time or memory, package the binary, or have too much data or load for unoptimised nodes.
@@ -150,6 +150,7 @@ check_cluster_costs() { needs_binary && test_prerequisites && marked_tests "slic
 check_cluster_timing() { needs_binary && test_prerequisites && marked_tests "slice timing" 1; }
 check_cluster_databases() { needs_binary && test_prerequisites && marked_tests "slice databases" "$CLUSTERS"; }
 check_cluster_versions() { needs_binary && needs_database_versions && marked_tests "slice versions" $((CLUSTERS / 2)); }
+check_cluster_migrations() { needs_binary && needs_database_versions && marked_tests "slice migrations" $((CLUSTERS / 2)); }
 check_cluster_tools() { needs_binary && needs_tools && marked_tests "slice tools" $((CLUSTERS / 2)); }
 check_cluster_scale() { needs_binary && marked_tests "slice scale" 1; }
 check_cluster_kafka() {

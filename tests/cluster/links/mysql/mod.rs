@@ -3,6 +3,7 @@
 mod cascades;
 mod checks;
 mod collations;
+mod deep_cascades;
 mod fixture;
 mod histories;
 mod keys;
@@ -67,6 +68,30 @@ async fn strange_values_and_old_character_sets_keep_their_rows() {
 #[ignore = "slice databases"]
 async fn cascades_reach_all_linked_descendants() {
     cascades::run(Engine::Mariadb).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice migrations"]
+async fn deep_cascades_read_only_the_affected_rows() {
+    deep_cascades::run(Engine::Mariadb, deep_cascades::Keys::Numbers).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice migrations"]
+async fn deep_cascades_over_text_keys_read_only_the_affected_rows() {
+    deep_cascades::run(Engine::Mariadb, deep_cascades::Keys::Texts).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice versions"]
+async fn deep_cascades_of_mysql_read_only_the_affected_rows() {
+    deep_cascades::run(Engine::Mysql, deep_cascades::Keys::Numbers).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice versions"]
+async fn transactions_without_gtids_arrive() {
+    positions::transactions_without_gtids().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -52,6 +52,36 @@ pub async fn a_lost_log_stops_the_link(fixture: &Fixture) {
     fixture.refuses_to_resume("lacks transactions").await;
 }
 
+pub async fn transactions_without_gtids() {
+    let Some(fixture) = Fixture::linked(Engine::Mysql).await else { return };
+    let Fixture { site, server } = &fixture;
+    let modes = |modes: [&str; 3]| modes.map(|mode| format!("SET GLOBAL gtid_mode = {mode}")).join("; ");
+    let off = modes(["ON_PERMISSIVE", "OFF_PERMISSIVE", "OFF"]);
+    let on = modes(["OFF_PERMISSIVE", "ON_PERMISSIVE", "ON"]);
+    fixture.follows("INSERT INTO t (id, v) VALUES (2, 'with a GTID')").await;
+
+    // No transaction follows the gap.
+    fixture.pause().await;
+    server.sql(&format!("{off}; INSERT INTO t (id, v) VALUES (3, 'without'); DELETE FROM t WHERE id = 1; {on}")).await;
+    fixture.resume();
+    fixture.assert_equal().await;
+
+    // The link meets the wrong setting, and stops until it is corrected.
+    fixture.pause().await;
+    server.sql(&format!("{off}; INSERT INTO t (id, v) VALUES (4, 'without')")).await;
+    site.run("link resume t");
+    fixture.stops("gtid_mode").await;
+    server.sql(&format!("{on}; INSERT INTO t (id, v) VALUES (5, 'with a GTID')")).await;
+    fixture.resume();
+    fixture.assert_equal().await;
+
+    // The link has passed the gap, so its next start copies nothing.
+    server.sql(UNLOGGED).await;
+    fixture.pause().await;
+    fixture.resume();
+    fixture.follows("UPDATE t SET v = 'later' WHERE id = 2").await;
+}
+
 /// Sends one connection of each check to the other server.
 async fn a_load_balancer_is_refused(fixture: &Fixture, other: &Server) {
     let Fixture { site, server } = fixture;

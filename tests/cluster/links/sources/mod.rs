@@ -3,6 +3,7 @@
 mod cuts;
 mod faults;
 mod lifecycle;
+mod migrations;
 mod rows;
 mod schema;
 mod shop;

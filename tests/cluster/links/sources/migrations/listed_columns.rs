@@ -1,0 +1,84 @@
+//! With `include`, the documents have only the listed columns, and the link ignores all others.
+
+use serde_json::Value;
+
+use super::additions::assert_fresh_while_held;
+use super::case::{Case, LISTED, order};
+
+fn migrations_of_other_columns(case: Case<'_>) -> [&'static str; 4] {
+    [
+        "ALTER TABLE @_items ADD remark VARCHAR(9) DEFAULT 'private'",
+        "ALTER TABLE @_items RENAME COLUMN remark TO memo",
+        case.choose(
+            "ALTER TABLE @_items MODIFY size VARCHAR(20)",
+            "ALTER TABLE @_items ALTER size TYPE text USING 'size ' || size",
+        ),
+        "ALTER TABLE @_items DROP spare",
+    ]
+}
+
+/// The copies of all tables, and the updates and reads of the items.
+fn work(case: Case<'_>) -> ([usize; 3], usize, usize) {
+    let reads = case.reads_of_items();
+    assert!(reads > 0, "the server's log shows the first copy");
+    (case.copies(), case.updates("items"), reads)
+}
+
+pub async fn other_columns_cause_no_read(case: Case<'_>) {
+    case.assert_equal_with(LISTED).await;
+    let before = work(case);
+    for (id, migration) in (3..).zip(migrations_of_other_columns(case)) {
+        case.sql(migration).await;
+        case.sql(&order(id)).await;
+        case.assert_equal_with(LISTED).await;
+        assert_eq!(work(case), before, "{migration}");
+    }
+}
+
+pub async fn other_columns_cause_no_read_after_a_pause(case: Case<'_>) {
+    let before = work(case);
+    case.pause().await;
+    for (id, migration) in (3..).zip(migrations_of_other_columns(case)) {
+        case.sql(&order(id)).await;
+        case.sql(migration).await;
+    }
+
+    case.resume();
+    case.assert_equal_with(LISTED).await;
+    assert_eq!(work(case), before);
+}
+
+pub async fn the_list_changes_without_a_copy(case: Case<'_>) {
+    const COLUMN: &str = "@_wrapping";
+    let gate = &case.deployment.gate;
+    let longer = [LISTED, &[COLUMN]].concat();
+    let copies = case.copies();
+    case.sql(&format!("ALTER TABLE @_items ADD {COLUMN} INT DEFAULT 7")).await;
+    case.assert_equal_with(LISTED).await;
+
+    gate.hold(&case.named(COLUMN));
+    case.run_with_file("link alter", &case.definition_with(&longer)).ok();
+    assert_fresh_while_held(case, COLUMN, 3).await;
+    gate.release(&case.named(COLUMN));
+    case.assert_equal_with(&longer).await;
+
+    case.run_with_file("link alter", &case.definition_with(LISTED)).ok();
+    case.sql(&order(4)).await;
+    case.assert_equal_with(LISTED).await;
+    assert_eq!(case.copies(), copies);
+}
+
+pub async fn an_absent_column_gives_a_warning_until_it_is_added(case: Case<'_>) {
+    let longer = [LISTED, &["colour"]].concat();
+    let warns = |link: &Value| link["warnings"].to_string().contains("colour");
+    let copies = case.copies();
+    case.run_with_file("link alter", &case.definition_with(&longer)).ok();
+    case.described("the link warns of the column", warns).await;
+    case.sql(&order(3)).await;
+    case.assert_equal_with(&longer).await;
+
+    case.sql("ALTER TABLE @_items ADD colour VARCHAR(9) DEFAULT 'red'").await;
+    case.assert_equal_with(&longer).await;
+    case.described("the warning ends", |link| !warns(link)).await;
+    assert_eq!(case.copies(), copies);
+}
