@@ -13,7 +13,7 @@ from columns import Type
 from oracle import Row
 
 # A statement of the link that reads rows. With LIMIT 0, it only waits for DDL.
-READS_ROWS = re.compile(r"""\bSELECT\b.* FROM (?:ONLY )?([`"]?(?:shop|offers)[`"]?\.\S+)(?!.*LIMIT 0\b)""")
+READS_ROWS = re.compile(r"""\bSELECT\b.* FROM (?:ONLY )?([`"]?(?:shop|offers|checkout)[`"]?\.\S+)(?!.*LIMIT 0\b)""")
 
 
 class Database(ABC):
@@ -85,6 +85,10 @@ class Database(ABC):
     @abstractmethod
     def retype(self, column: str, kind: Type) -> str:
         """The clause of ALTER TABLE that changes a type."""
+
+    @abstractmethod
+    def add_label(self, source: str, column: str, kind: Type, label: str) -> Type:
+        """Appends a label to the enum of a column. Returns the new type of the column."""
 
     @abstractmethod
     def harmless_statements(self, table: str, number: int) -> list[str]:

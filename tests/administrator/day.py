@@ -11,11 +11,12 @@ from contextlib import ExitStack
 from pathlib import Path
 from random import Random
 
+import baskets
 import databases
 import oracle
 from columns import SECRET
 from database import Database
-from fault import Fault
+from fault import Fault, wait_until
 from links import Links
 from mysql_database import Mysql
 from postgres_database import Postgres
@@ -44,6 +45,8 @@ class Day:
         self.database: Database = (Postgres if engine.startswith("postgres") else Mysql)(engine, directory, cleanup)
         self.shop = Shop(self.database, random)
         self.links = Links(self.node, self.shop)
+        # Only one link for all tables shows whole transactions.
+        self.view: baskets.BasketView | None = None
         self.is_paused = False
         # What has happened, for the report of a fault.
         self.transcript: list[str] = []
@@ -70,12 +73,17 @@ class Day:
         self.shop.write(*self.shop.changes())
         self.wait()
         assert self.database.tables_read_since(offset), "the statement log must show the first copy"
+        if self.links.is_one_link:
+            self.view = baskets.BasketView(self.node)
         self.compare_after_wait()
 
     def end(self) -> None:
         """Makes both checks, and searches all that Trivet has stored or logged for the excluded values."""
+        self.shop.place_basket()
         self.check_reads()
         self.check_wait()
+        if self.view:
+            wait_until("the watch shows a basket", self.view.check_versions)
         self.node.close()
         if files := self.node.files_with(SECRET):
             raise Fault("an excluded value appears", f"in {', '.join(files)}")
@@ -107,6 +115,7 @@ class Day:
         self.note("check reads with --max-source-age")
         if behind := self.read_until(self.timeout, needs_no_operator=True):
             raise Fault("the link does not catch up", f"{behind}: {json.dumps(self.node.documents('link list'))}")
+        self._check_view()
 
     def check_wait(self) -> None:
         """`link wait` must succeed, and the tables must then have the right rows."""
@@ -139,6 +148,11 @@ class Day:
         for table in self.links.tables():
             output = self.node.demand(f"scan {table.name} -o jsonl")
             self._compare(table, rows[table.name], output, "`link wait` succeeds with wrong rows")
+        self._check_view()
+
+    def copies(self) -> list[str]:
+        """The runner's log line for each copy so far."""
+        return [line for line in self.node.log("runner").splitlines() if "the link copies a table" in line]
 
     def read_until(self, seconds: float, needs_no_operator: bool = False) -> list[str]:
         """Reads each table until it claims to have the last change, and compares it. Returns the tables that never do."""
@@ -155,20 +169,34 @@ class Day:
             behind.append(behind.pop(0))
             time.sleep(READ_PAUSE_SECONDS)
 
+    def _check_view(self) -> None:
+        """The view must soon claim to have the last change, and then equal the join of its tables."""
+        if not self.view:
+            return
+        deadline = time.monotonic() + self.timeout
+        while (output := self._scan_since(baskets.NAME, self.database.changed_at)) is None:
+            if time.monotonic() > deadline:
+                raise Fault("the view does not catch up", json.dumps(self.node.documents("link list")))
+            time.sleep(READ_PAUSE_SECONDS)
+
+        rows = self.database.select(["checkout.baskets", "checkout.basket_items"])
+        self.view.compare(output, *rows.values())
+        self.view.check_versions()
+
     def _read_fresh(self, table: Table, rows: list[oracle.Row]) -> bool:
-        output = self._scan_since(table, self.database.changed_at)
+        output = self._scan_since(table.name, self.database.changed_at)
         if output is not None:
             self._compare(table, rows, output, "a read with a fresh source age has wrong rows")
         return output is not None
 
-    def _scan_since(self, table: Table, moment: float) -> str | None:
-        """The rows, if the table claims to have all changes up to this moment."""
+    def _scan_since(self, name: str, moment: float) -> str | None:
+        """The rows, if the table or view claims to have all changes up to this moment."""
         bound_ms = int((time.monotonic() - moment) * 1_000)
         if bound_ms <= 0:
             return None
-        answer = self.node.run(f"scan {table.name} --max-source-age {bound_ms}ms -o jsonl")
+        answer = self.node.run(f"scan {name} --max-source-age {bound_ms}ms -o jsonl")
         if answer.returncode != 0 and "SOURCE_BEHIND" not in answer.stderr:
-            raise Fault("a command fails", f"trivet scan {table.name}: {answer.stderr.strip()}")
+            raise Fault("a command fails", f"trivet scan {name}: {answer.stderr.strip()}")
         return answer.stdout if answer.returncode == 0 else None
 
     def _select(self) -> dict[str, list[oracle.Row]]:
@@ -176,7 +204,7 @@ class Day:
         found = self.database.select([source for table in tables for source in self.shop.sources(table)])
         return {
             table.name: [
-                {name: value for name, value in row.items() if name not in table.excluded} | {"_from": f"db/{source}"}
+                {name: value for name, value in row.items() if table.copies(name)} | {"_from": f"db/{source}"}
                 for source in self.shop.sources(table)
                 for row in found[source]
             ]

@@ -16,6 +16,8 @@ from node import Answer, Node
 STATEMENT = re.compile(r"^ *([A-Z]+ .*);$", re.MULTILINE)
 # A server can reveal its next problem only after the correction of another one.
 CHECKS_MAX = 5
+# The share of the tables without excluded columns that get `include`.
+INCLUDE_SHARE = 0.4
 
 
 class Links:
@@ -30,6 +32,11 @@ class Links:
         # The statements that `link check` has printed.
         self.advice: list[str] = []
 
+        # Steps change the excluded columns of the orders.
+        for table in shop.tables.values():
+            if self.is_one_link and table.name not in ("users", "orders") and shop.random.random() < INCLUDE_SHARE:
+                table.included = {*table.parents, *table.amounts, "id", shop.random.choice(list(table.columns))}
+
     def tables(self) -> list[Table]:
         """The linked tables."""
         return [table for table in self.shop.tables.values() if table.is_linked]
@@ -41,8 +48,8 @@ class Links:
     def create(self) -> None:
         """Creates the tables and the links."""
         if self.is_one_link:
-            self._take_printed_keys("shop")
-            self._take_printed_keys("offers")
+            for schema in ("shop", "offers", "checkout"):
+                self._take_printed_keys(schema)
         self.write_checked_file()
         self.node.demand("apply shop.toml")
 
@@ -81,7 +88,8 @@ class Links:
         for table in self.tables():
             months = f"_{{01..{self.last_month:02}}}" if table.name == "events" else ""
             source = f"{table.schema}.{table.name}{months}"
-            mapping = f'key = "{self.keys[table.name]}", exclude = {json.dumps(sorted(table.excluded))}'
+            field, columns = ("include", table.included) if table.included else ("exclude", table.excluded)
+            mapping = f'key = "{self.keys[table.name]}", {field} = {json.dumps(sorted(columns))}'
             entries.append(f'tables.{table.name} = {{ from = "{source}", {mapping} }}\n')
             single[table.name] = (
                 f'[links.{table.name}]\nfrom = {{ connections = ["db"], tables = "{source}"{cascades} }}\n'

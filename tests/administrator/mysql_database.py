@@ -7,6 +7,7 @@ import time
 from collections import defaultdict
 from collections.abc import Sequence
 from contextlib import ExitStack
+from dataclasses import replace
 from decimal import Decimal
 from pathlib import Path
 from random import Random
@@ -91,7 +92,7 @@ class Mysql(Database):
         columns: dict[str, dict[str, str]] = defaultdict(dict)
         listed = self.query(
             "SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME), COLUMN_NAME, DATA_TYPE FROM information_schema.COLUMNS "
-            "WHERE TABLE_SCHEMA IN ('shop', 'offers')"
+            "WHERE TABLE_SCHEMA IN ('shop', 'offers', 'checkout')"
         )
         for source, name, kind in map(str.split, listed.splitlines()):
             columns[source][name] = kind
@@ -132,6 +133,11 @@ class Mysql(Database):
 
     def retype(self, column: str, kind: Type) -> str:
         return f"MODIFY {column} {kind.mysql}"
+
+    def add_label(self, source: str, column: str, kind: Type, label: str) -> Type:
+        longer = replace(kind, mysql=f"{kind.mysql.removesuffix(')')},'{label}')")
+        self.run(f"ALTER TABLE {source} {self.retype(column, longer)}")
+        return longer
 
     def harmless_statements(self, table: str, number: int) -> list[str]:
         return [

@@ -26,9 +26,10 @@ class Node:
 
         address, http = (f"127.0.0.1:{databases.free_port()}" for _ in range(2))
         self.environment = {"PATH": os.environ["PATH"], "HOME": str(directory), "TRIVET_ENDPOINTS": address}
-        self._start("node", f"serve --id 1 --data data --listen {address} --http {http} --found 1={address}")
+        self.start("node", f"serve --id 1 --data data --listen {address} --http {http} --found 1={address}")
 
-    def _start(self, name: str, line: str) -> None:
+    def start(self, name: str, line: str) -> None:
+        """Starts a command that runs until the day ends."""
         command = ["setpriv", "--pdeathsig", "KILL", str(self.binary), *line.split()]
         with (self.directory / f"{name}.log").open("ab") as log:
             self.processes[name] = subprocess.Popen(
@@ -38,7 +39,7 @@ class Node:
     def start_runner(self) -> None:
         """Starts the runner, and waits until the cluster knows it."""
         self.demand("cluster status --wait 100s")
-        self._start("runner", "link run --connections connections.toml --name runner")
+        self.start("runner", "link run --connections connections.toml --name runner")
         wait_until("the runner has started", lambda: self.run("get trivet.links {runners}/runner").returncode == 0)
 
     def kill(self, name: str) -> None:
@@ -85,10 +86,14 @@ class Node:
         """The JSON documents that a command prints."""
         return [json.loads(text) for text in self.demand(f"{line} -o jsonl").split("\n") if text]
 
+    def log(self, name: str) -> str:
+        """All that the processes with this name have printed."""
+        return (self.directory / f"{name}.log").read_text("utf-8", "replace")
+
     def check_processes(self) -> None:
         """Fails if a process has ended or panicked."""
         for name, process in self.processes.items():
-            log = (self.directory / f"{name}.log").read_text("utf-8", "replace")
+            log = self.log(name)
             if "panicked at" in log:
                 raise Fault(f"the {name} panics", log[log.index("panicked at") :][:LOG_CHARACTERS_SHOWN])
             if process.poll() is not None:

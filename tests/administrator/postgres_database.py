@@ -28,7 +28,7 @@ REVOKE = """DROP PUBLICATION trivet; ALTER ROLE trivet NOREPLICATION; REVOKE USA
     ALTER DEFAULT PRIVILEGES IN SCHEMA shop REVOKE SELECT ON TABLES FROM trivet"""
 COLUMNS = """SELECT relnamespace::regnamespace || '.' || relname, attname, typname, attgenerated <> ''
     FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_type t ON t.oid = atttypid
-    WHERE relnamespace::regnamespace::text IN ('shop', 'offers') AND attnum > 0"""
+    WHERE relnamespace::regnamespace::text IN ('shop', 'offers', 'checkout') AND attnum > 0"""
 PUBLISHED = """SELECT relnamespace::regnamespace || '.' || relname FROM pg_publication_rel
     JOIN pg_class c ON c.oid = prrelid JOIN pg_publication p ON p.oid = prpubid WHERE pubname = 'trivet'"""
 
@@ -108,6 +108,10 @@ class Postgres(Database):
 
     def retype(self, column: str, kind: Type) -> str:
         return f"ALTER {column} TYPE {kind.postgres}"
+
+    def add_label(self, source: str, column: str, kind: Type, label: str) -> Type:
+        self.run(f"ALTER TYPE shop.status ADD VALUE '{label}'")
+        return kind
 
     def harmless_statements(self, table: str, number: int) -> list[str]:
         return [

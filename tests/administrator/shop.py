@@ -40,11 +40,41 @@ class Table:
     schema: str = "shop"
     excluded: set[str] = field(default_factory=set)
     is_linked: bool = True
+    # The columns in `keys` that only `Shop.place_basket` writes.
+    amounts: tuple[str, ...] = ()
+    # The link's `include`. Empty if the link copies all columns.
+    included: set[str] = field(default_factory=set)
+
+    def copies(self, column: str) -> bool:
+        """Whether the documents have a column."""
+        if self.included:
+            return column in self.included or column in self.primary
+        return column not in self.excluded
 
 
 def refers(column: str, parent: str, actions: str = CASCADE) -> str:
     """A foreign key."""
     return f"FOREIGN KEY ({column}) REFERENCES {parent} (id) {actions}"
+
+
+def checkout_tables() -> list[Table]:
+    """Four levels of cascades. The `pieces` of a basket are the sum of the quantities of its items.
+
+    No step restores or swaps this schema, because the database itself would then have partial baskets.
+    """
+
+    def child(name: str, column: str, parent: str, action: str) -> Table:
+        keys = f"id INT, {column} INT, {refers(column, f'checkout.{parent}', f'ON DELETE {action}')}"
+        return Table(name, ("id",), keys, {"remark": WORD, "size": INTEGER}, {column: parent}, "checkout")
+
+    baskets = Table("baskets", ("id",), "id INT", {"label": WORD}, schema="checkout")
+    items = child("basket_items", "basket_id", "baskets", "CASCADE")
+    for table, amount in ((baskets, "pieces"), (items, "quantity")):
+        table.keys += f", {amount} INT DEFAULT 0"
+        table.amounts = (amount,)
+
+    options = child("item_options", "item_id", "basket_items", "CASCADE")
+    return [baskets, items, options, child("option_notes", "option_id", "item_options", "SET NULL")]
 
 
 def draw_tables(random: Random, binary: str) -> list[Table]:
@@ -73,6 +103,7 @@ def draw_tables(random: Random, binary: str) -> list[Table]:
         Table("prices", ("id",), "id INT", {"price": PRICE}, schema="offers"),
         Table("wishes", ("id",), f"id INT, {of_user}", {"wish": WORD}, {"user_id": "users"}, is_linked=False),
         Table("events", ("id",), "id INT", {"what": WORD, "happened_at": INSTANT}),
+        *checkout_tables(),
     ]
 
 
@@ -103,7 +134,8 @@ class Shop:
 
     def create(self) -> None:
         """Creates and fills the tables. `audit` has no key, so a publication that includes it blocks its updates."""
-        statements = ["CREATE SCHEMA offers", "CREATE TABLE audit (entry INT)", "INSERT INTO audit VALUES (1)"]
+        statements = ["CREATE SCHEMA offers", "CREATE SCHEMA checkout"]
+        statements += ["CREATE TABLE audit (entry INT)", "INSERT INTO audit VALUES (1)"]
         for table in self.tables.values():
             for source in self.sources(table):
                 clause = self.database.partitioning(self.partitions) if table.name == "payments" else ""
@@ -116,7 +148,8 @@ class Shop:
 
     def ids(self, name: str) -> list[int]:
         """The ids of a table's rows."""
-        return [int(line) for line in self.database.query(f"SELECT id FROM {name} ORDER BY id").split()]
+        (source,) = self.sources(self.tables[name])
+        return [int(line) for line in self.database.query(f"SELECT id FROM {source} ORDER BY id").split()]
 
     def value(self, kind: Type) -> str:
         """A value in SQL."""
@@ -136,13 +169,28 @@ class Shop:
             rows.append(f"({', '.join(map(str, row.values()))})")
         return f"INSERT INTO {source} ({', '.join(row)}) VALUES {', '.join(rows)}"
 
+    def place_basket(self) -> None:
+        """Writes a basket with its items in one transaction."""
+        number = self.number()
+        quantities = [self.random.randint(1, 9) for _ in range(self.random.randint(1, 3))]
+        rows = [("baskets", {"id": number, "pieces": sum(quantities)})]
+        rows += [("basket_items", {"id": self.number(), "basket_id": number, "quantity": it}) for it in quantities]
+
+        statements = []
+        for name, numbers in rows:
+            row = numbers | {column: self.value(kind) for column, kind in self.tables[name].columns.items()}
+            values = ", ".join(map(str, row.values()))
+            statements.append(f"INSERT INTO checkout.{name} ({', '.join(row)}) VALUES ({values})")
+        self.write("BEGIN", *statements, "COMMIT")
+
     def some_rows(self, table: Table, one_in: int) -> str:
         """A condition that matches a share of the rows."""
         return f"{'user_id' if table.name == 'devices' else 'id'} % {one_in} = {self.random.randrange(one_in)}"
 
     def changes(self) -> list[str]:
         """Insertions and updates for every table, and deletions that cause no cascade."""
-        parents = {name: self.ids(name) for name in ("users", "products", "orders")}
+        names = {parent for table in self.tables.values() for parent in table.parents.values()}
+        parents = {name: self.ids(name) for name in names}
         statements = ["UPDATE audit SET entry = entry + 1", "DELETE FROM audit WHERE entry < 0"]
         for table in self.tables.values():
             for source in self.sources(table):

@@ -1,9 +1,11 @@
 """The steps of a day. Each is a function that may raise `Skip` before it changes anything."""
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import replace
 
-from columns import ADDED, JSON, Type
+from columns import ADDED, INTEGER, JSON, WORD, Type
 from day import Day
 from fault import Fault, Skip
 from mysql_database import Mysql
@@ -12,7 +14,7 @@ from shop import LAST_MONTH, Table
 
 Step = Callable[[Day], None]
 
-# How long the link sees a replica that lacks changes.
+# How long the link sees a replica that lacks changes, or a table that lacks a column.
 LAG_SECONDS = 2
 
 # All steps, with their weights.
@@ -58,6 +60,33 @@ def cascade(day: Day) -> None:
     )
     day.note(statement)
     day.shop.write(statement)
+
+
+@step(3)
+def deep_cascade(day: Day) -> None:
+    """The application deletes baskets with all below them. Sometimes another basket gets the ids of their items."""
+    shop = day.shop
+    ids = shop.ids("baskets")
+    if not ids:
+        raise Skip
+    doomed = shop.some_rows(shop.tables["baskets"], 3)
+    kept = day.random.choice(ids)
+    deletion = f"DELETE FROM checkout.baskets WHERE {doomed} AND id <> {kept}"
+
+    if day.random.random() < 0.5:
+        day.note(deletion)
+        shop.write(deletion)
+        return
+    day.note(f"{deletion}, and their items return under basket {kept}")
+    columns = ", ".join(["id", *shop.tables["basket_items"].columns])
+    baskets = f"SELECT id FROM checkout.baskets WHERE {doomed} AND id <> {kept}"
+    shop.write(
+        f"CREATE TEMPORARY TABLE moved AS SELECT {columns} FROM checkout.basket_items WHERE basket_id IN ({baskets})",
+        "BEGIN",
+        deletion,
+        f"INSERT INTO checkout.basket_items (basket_id, {columns}) SELECT {kept}, {columns} FROM moved",
+        "COMMIT",
+    )
 
 
 def pick_table(day: Day) -> Table:
@@ -183,6 +212,114 @@ def harmless_ddl(day: Day) -> None:
     if read := day.database.tables_read_since(offset):
         raise Fault("harmless DDL makes the link copy", ", ".join(sorted(read)))
     day.compare_after_wait()
+
+
+@contextmanager
+def without_copy(day: Day) -> Iterator[None]:
+    """The link must copy no table because of the enclosed migration, also if it is paused meanwhile."""
+    day.wait()
+    before = len(day.copies())
+    if day.random.random() < 0.3:
+        pause(day)
+    yield
+
+    day.shop.place_basket()
+    day.shop.write(*day.shop.changes())
+    day.check_wait()
+    if copies := day.copies()[before:]:
+        raise Fault("an additive migration makes the link copy", copies[0])
+
+
+@step(2)
+def add_column_without_copy(day: Day) -> None:
+    """Appends a column, with or without a default."""
+    table, name = pick_table(day), f"added{day.shop.number()}"
+    with without_copy(day):
+        alter(day, table, f"ADD {name} INT{day.random.choice(('', ' DEFAULT 7'))}")
+        table.columns[name] = INTEGER
+
+
+@step(1)
+def lengthen_column(day: Day) -> None:
+    """Makes a VARCHAR longer."""
+    table, name = pick_column(day, lambda kind: kind is WORD)
+    longer = replace(WORD, mysql="VARCHAR(200)", postgres="varchar(200)")
+    with without_copy(day):
+        alter(day, table, day.database.retype(name, longer))
+        table.columns[name] = longer
+
+
+@step(1)
+def add_label(day: Day) -> None:
+    """Appends a label to an enum."""
+    table, name = pick_column(day, lambda kind: kind.mysql.startswith("ENUM"))
+    (source,) = day.shop.sources(table)
+    with without_copy(day):
+        day.note(f"{table.name}.{name}")
+        table.columns[name] = day.database.add_label(source, name, table.columns[name], f"label{day.shop.number()}")
+
+
+def pick_table_with_include(day: Day) -> Table:
+    """A linked table whose definition lists its columns."""
+    tables = [table for table in day.links.tables() if table.included]
+    if not tables:
+        raise Skip
+    return day.random.choice(tables)
+
+
+@step(2)
+def alter_include(day: Day) -> None:
+    """Adds a column to `include`, or removes one."""
+    table = pick_table_with_include(day)
+    with without_copy(day):
+        table.included ^= {day.random.choice(list(table.columns))}
+        day.note(f"{table.name} includes {sorted(table.included)}")
+        change_links(day)
+
+
+@step(2)
+def change_unlisted_column(day: Day) -> None:
+    """Adds, renames and drops a column that `include` omits. The link must read no table because of it."""
+    table, name = pick_table_with_include(day), f"added{day.shop.number()}"
+    day.wait()
+    offset = day.database.statement_log().stat().st_size
+
+    for clause in (f"ADD {name} INT DEFAULT 7", f"RENAME COLUMN {name} TO {name}b", f"DROP {name}b"):
+        alter(day, table, clause)
+        day.shop.place_basket()
+        if day.random.random() < 0.5:
+            day.wait()
+    day.wait()
+    if read := day.database.tables_read_since(offset):
+        raise Fault("a column outside `include` makes the link read", ", ".join(sorted(read)))
+    day.compare_after_wait()
+
+
+@step(1)
+def rename_viewed_column(day: Day) -> None:
+    """Renames a column that the view needs, and takes that back. The view must not lose the column meanwhile."""
+    if not day.view:
+        raise Skip
+    items = day.shop.tables["basket_items"]
+    alter(day, items, "RENAME COLUMN quantity TO amount")
+    day.shop.write(*day.shop.changes())
+    day.read_until(LAG_SECONDS)
+    alter(day, items, "RENAME COLUMN amount TO quantity")
+
+
+@step(1)
+def reload_items(day: Day) -> None:
+    """PostgreSQL empties the items of all baskets, and fills them under other ids, in one transaction."""
+    if not isinstance(day.database, Postgres):
+        raise Skip
+    day.shop.write(
+        "BEGIN",
+        "CREATE TEMPORARY TABLE reloaded AS SELECT * FROM checkout.basket_items",
+        "UPDATE reloaded SET id = -id",
+        "TRUNCATE checkout.basket_items CASCADE",
+        "INSERT INTO checkout.basket_items SELECT * FROM reloaded",
+        "COMMIT",
+    )
 
 
 @step(2)
