@@ -6,17 +6,8 @@ use trivet_base::types::{Error, Link, Result};
 
 use crate::connections::{ConnectionTarget, Connections};
 use crate::context::{Context, Failure};
-use crate::source::Scope;
+use crate::source::{Correction, Scope};
 use crate::{mysql, postgres};
-
-/// Something that prevents a link.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Correction {
-    /// The cause, and the steps that need a person.
-    pub cause: String,
-    /// The statements that remove the cause, without `;`. Empty if none can run unattended.
-    pub statements: Vec<String>,
-}
 
 /// What a database lacks for some links.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -281,12 +281,20 @@ async fn sweep(link: &StartedLink<'_>, feeder: &Feeder<'_>, kind: SweepKind) -> 
         let (written, following) = join(round.write(&plan.stale, &mut tally), read_ahead).await;
         let Some(corrected) = written? else { return Ok(()) };
 
+        // Rows that differ only by a new column are no mismatches.
+        let may_count = kind != SweepKind::Copy && !is_update && corrected > 0;
+        if may_count {
+            link.refresh_schemas().await?;
+        }
+
         // Store the next step only after the write, so that a restart skips no rows.
         let mut writer = feeder.writer.lock().await;
         if writer.position.plan.stale != plan.stale {
             return Ok(());
         }
-        writer.position.plan.counts.mismatches += if kind == SweepKind::Copy || is_update { 0 } else { corrected };
+        if may_count && !writer.position.plan.needs_update {
+            writer.position.plan.counts.mismatches += corrected;
+        }
         let stored = kind.slot(&mut writer.position.plan).as_mut().expect("only this task ends a sweep");
         stored.step = next.clone();
         stored.tally = tally;

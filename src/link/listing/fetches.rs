@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use trivet_base::types::Template;
 
-use super::table::DescribedTable;
+use crate::source::DescribedTable;
 
 /// Stands for the value of a field.
 const PLACEHOLDER: &str = "\0";

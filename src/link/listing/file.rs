@@ -4,7 +4,7 @@
 
 use super::choice::{Choice, Entry, choose, fits_template};
 use super::selection::Selection;
-use super::table::{DescribedTable, Listing};
+use crate::source::{DescribedTable, Listing};
 
 /// The most entries of `tables` in one link.
 pub const LINK_TABLES_MAX: usize = 256;

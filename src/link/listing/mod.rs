@@ -2,7 +2,6 @@
 //!
 //! | file | job |
 //! |---|---|
-//! | `table` | the tables as a database describes them |
 //! | `selection` | what the user wants to see |
 //! | `choice` | chooses the tables and their columns |
 //! | `secrets` | recognises the names of secrets |
@@ -16,7 +15,6 @@ mod file;
 mod secrets;
 mod selection;
 mod spelling;
-mod table;
 #[cfg(test)]
 mod tests;
 
@@ -24,7 +22,6 @@ use trivet_base::types::{Error, Result};
 
 pub use self::file::DerivedFile;
 pub use self::selection::Selection;
-pub use self::table::{Cascade, DescribedTable, Listing, NAMES_MAX};
 use crate::connections::{ConnectionTarget, Connections};
 use crate::context::Failure;
 use crate::{mysql, postgres};

@@ -1,6 +1,6 @@
 //! Recognises tables and columns with secrets by their names. The file names each one, so a user can correct a guess.
 
-use super::table::DescribedTable;
+use crate::source::DescribedTable;
 
 /// A name with one of these texts is that of a secret, also without separators, as in `accesstoken`.
 const SECRET_TEXTS: [&str; 21] = [

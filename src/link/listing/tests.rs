@@ -8,7 +8,7 @@ use trivet_base::types::Link;
 use super::file::{INDEXED_ROWS_MAX, LINK_TABLES_MAX, Place, write};
 use super::secrets::is_secret_column;
 use super::*;
-use crate::source::LISTED_TABLES_MAX;
+use crate::source::{Cascade, DescribedTable, LISTED_TABLES_MAX, Listing};
 
 const PLACE: Place<'_> = Place { connection: "db", schema: "shop", allowed_tables: &[] };
 
@@ -88,7 +88,7 @@ fn the_whole_schema_omits_secrets_and_names_them() {
 }
 
 #[test]
-fn secrets_are_told_from_names_that_only_resemble_them() {
+fn names_that_only_resemble_secrets_are_kept() {
     let secrets = "password passwordHash user_pass PWD accesstoken remember_token card_number CVV api_key otp_secret";
     for column in words(secrets) {
         assert!(is_secret_column("users", &column), "{column}");

@@ -17,7 +17,7 @@ use super::connect::{code, failure, is_denied, quoted, within};
 use super::filters::Filters;
 use super::gtid::Flavor;
 use super::server::Server;
-use super::session::{LOCKED, LONG_LOCK_WAIT, QUERY_TIMEOUT, SHORT_LOCK_WAIT, answer, repeated, row, rows, texts};
+use super::session::{LOCKED, LockWait, QUERY_TIMEOUT, answer, repeated, row, rows, set_lock_wait, texts};
 use super::table::{MysqlTable, is_missing, quoted_table};
 use crate::context::Failure;
 use crate::source::Scope;
@@ -61,6 +61,16 @@ impl TableNameIndex {
     }
 }
 
+/// The answer to `SHOW CREATE TABLE`.
+pub enum CreateStatement {
+    /// The statement. It is empty if the table is missing.
+    Text(String),
+    /// The user may not read the table.
+    Denied,
+    /// Another session locks its definition, as MariaDB does while it loads a dump.
+    Locked,
+}
+
 /// The linked tables of one server.
 pub struct Catalog {
     /// The link, and the tables that it reads on this server.
@@ -82,6 +92,8 @@ pub struct Catalog {
     tables: Mutex<Vec<Option<Arc<MysqlTable>>>>,
     /// Whether it has read each definition once.
     is_loaded: AtomicBool,
+    /// The tables whose definitions were locked at their last read.
+    locked: Mutex<BTreeSet<SourceTable>>,
 }
 
 impl Catalog {
@@ -108,6 +120,7 @@ impl Catalog {
             checksums: vec![None; scope.tables.len()].into(),
             tables: vec![None; scope.tables.len()].into(),
             is_loaded: AtomicBool::new(false),
+            locked: Mutex::default(),
             scope,
         })
     }
@@ -154,17 +167,24 @@ impl Catalog {
         if problems.is_empty() { Ok(()) } else { Err(Failure::stop(Vec::from_iter(problems).join("\n"))) }
     }
 
-    /// The result of `SHOW CREATE TABLE` for any table. It is empty if the table is missing, and `None` if the user may
-    /// not read it.
-    pub async fn create_statement(&self, name: &SourceTable) -> Result<Option<String>, Failure> {
+    /// The result of `SHOW CREATE TABLE` for any table. MySQL locks a definition only while DDL runs, and cannot test a
+    /// lock without waiting. So the link waits there.
+    pub async fn create_statement(&self, name: &SourceTable) -> Result<CreateStatement, Failure> {
         let mut conn = self.conn.lock().await;
-        match within(QUERY_TIMEOUT, conn.query_first(format!("SHOW CREATE TABLE {}", quoted_table(name)))).await? {
+        let wait = if self.flavor == Flavor::Mysql { LockWait::Long } else { self.lock_wait(name) };
+        set_lock_wait(&mut conn, wait).await?;
+
+        let found =
+            within(QUERY_TIMEOUT, conn.query_first(format!("SHOW CREATE TABLE {}", quoted_table(name)))).await?;
+        let is_locked = self.note_lock(name, found.as_ref().err());
+        match found {
             Ok(found) => {
                 let [_, statement] = found.as_ref().map(texts).unwrap_or_default();
-                Ok(Some(statement))
+                Ok(CreateStatement::Text(statement))
             }
-            Err(error) if is_missing(&error) => Ok(Some(String::new())),
-            Err(error) if is_denied(&error) => Ok(None),
+            Err(error) if is_missing(&error) => Ok(CreateStatement::Text(String::new())),
+            Err(error) if is_denied(&error) => Ok(CreateStatement::Denied),
+            Err(_) if is_locked => Ok(CreateStatement::Locked),
             Err(error) => Err(failure(error)),
         }
     }
@@ -189,11 +209,10 @@ impl Catalog {
     /// names the columns of its rows.
     async fn load(&self, conn: &mut Conn, index: usize) -> Result<bool, Failure> {
         let name = &self.scope.tables[index];
-        let may_skip = self.is_loaded.load(Relaxed);
-        answer(conn.query_drop(if may_skip { SHORT_LOCK_WAIT } else { LONG_LOCK_WAIT })).await?;
+        set_lock_wait(conn, self.lock_wait(name)).await?;
         let loaded =
             within(QUERY_TIMEOUT, MysqlTable::load(conn, self.flavor, &self.charsets, &self.scope, index)).await?;
-        answer(conn.query_drop(LONG_LOCK_WAIT)).await?;
+        let is_locked = self.note_lock(name, loaded.as_ref().err());
 
         let table = match loaded {
             Ok(mut table) => {
@@ -202,7 +221,7 @@ impl Catalog {
                 Some(table)
             }
             Err(error) if is_missing(&error) => None,
-            Err(error) if may_skip && code(&error) == Some(LOCKED) => return Ok(false),
+            Err(_) if is_locked && self.is_loaded.load(Relaxed) => return Ok(false),
             // Without the right, the server does not reveal whether the table exists, or which columns the log will have.
             Err(error) if is_denied(&error) => {
                 let grant = format!("GRANT SELECT ON {}.* TO {};", quoted(&name.schema), self.account);
@@ -214,6 +233,29 @@ impl Catalog {
         };
         self.tables.lock()[index] = table.map(Arc::new);
         Ok(true)
+    }
+
+    /// A start needs all definitions. Later, a locked table must not hold up the others.
+    fn lock_wait(&self, name: &SourceTable) -> LockWait {
+        if !self.is_loaded.load(Relaxed) {
+            LockWait::Long
+        } else if self.locked.lock().contains(name) {
+            LockWait::None
+        } else {
+            LockWait::Short
+        }
+    }
+
+    /// Returns whether the read of a definition has failed because of a lock.
+    fn note_lock(&self, name: &SourceTable, error: Option<&mysql_async::Error>) -> bool {
+        let is_locked = error.and_then(code) == Some(LOCKED);
+        let mut locked = self.locked.lock();
+        if is_locked {
+            locked.insert(name.clone());
+        } else {
+            locked.remove(name);
+        }
+        is_locked
     }
 
     async fn read_checksums(&self, conn: &mut Conn) -> Result<Vec<String>, Failure> {

@@ -6,7 +6,7 @@ use mysql_async::Conn;
 use mysql_async::prelude::Queryable;
 
 use super::binlog::may_read;
-use super::catalog::Catalog;
+use super::catalog::{Catalog, CreateStatement};
 use super::connect::{failure, is_denied, quoted, within};
 use super::filters::Filters;
 use super::gtid::Flavor;
@@ -14,8 +14,7 @@ use super::server::Server;
 use super::session::{QUERY_TIMEOUT, rows, texts};
 use crate::connections::Database;
 use crate::context::Failure;
-use crate::preparation::Correction;
-use crate::source::Scope;
+use crate::source::{Correction, Scope};
 
 const VARIABLES: &str = "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('log_bin', 'binlog_format', 'binlog_row_image', \
     'binlog_row_metadata', 'binlog_row_value_options', 'gtid_mode', 'gtid_slave_pos', 'log_slave_updates', \
@@ -51,7 +50,7 @@ pub async fn corrections(database: &Database, scope: Scope) -> Result<Vec<Correc
 
     let mut grants = BTreeSet::new();
     for table in catalog.scope.tables.iter() {
-        if catalog.create_statement(table).await?.is_none() {
+        if matches!(catalog.create_statement(table).await?, CreateStatement::Denied) {
             grants.insert(format!("GRANT SELECT ON {}.* TO {}", quoted(&table.schema), catalog.account));
         }
     }

@@ -11,7 +11,7 @@ use mysql_async::{Conn, Value};
 use super::catalog::Catalog;
 use super::connect::{code, failure, is_denied, quoted, within};
 use super::keys::{self, Condition};
-use super::session::{LOCKED, QUERY_TIMEOUT, SHORT_LOCK_WAIT, answer, unexpected};
+use super::session::{LOCKED, LockWait, QUERY_TIMEOUT, set_lock_wait, unexpected};
 use super::table::{MysqlColumn, MysqlTable, is_missing};
 use super::value::{INVALID, MysqlType};
 use crate::context::Failure;
@@ -35,7 +35,7 @@ pub struct Copier {
 impl Copier {
     /// Reads the tables of this catalog.
     pub async fn new(catalog: Arc<Catalog>, mut conn: Conn) -> Result<Copier, Failure> {
-        answer(conn.query_drop(SHORT_LOCK_WAIT)).await?;
+        set_lock_wait(&mut conn, LockWait::Short).await?;
         let limits = catalog.scope.parts.iter().map(|_| FIRST_ROWS.into()).collect();
         Ok(Copier { catalog, conn: conn.into(), limits })
     }

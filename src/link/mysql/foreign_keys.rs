@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use trivet_base::types::SourceTable;
 
-use super::catalog::{Catalog, TableNameIndex};
+use super::catalog::{Catalog, CreateStatement, TableNameIndex};
 use super::connect::quoted;
 use super::tokens::{SqlToken, tokens};
 use crate::context::Failure;
@@ -88,8 +88,10 @@ pub struct Descent {
 /// The foreign keys of the linked tables and of their ancestors.
 #[derive(Default)]
 pub struct ForeignKeys {
-    /// The keys of each table. `None` if the user may not read them.
+    /// The keys of each table. `None` if the user may not read them, or if the table is locked.
     tables: BTreeMap<SourceTable, Option<Vec<ForeignKey>>>,
+    /// The tables whose keys the next refresh reads again, because they were locked.
+    locked: BTreeSet<SourceTable>,
     by_parent: HashMap<TableName, Vec<Relation>>,
     /// The effects of a change in any table, because it may be the parent of an unreadable one.
     pub hidden: Reach,
@@ -100,7 +102,8 @@ impl ForeignKeys {
     pub async fn refresh(&mut self, catalog: &Catalog, changed: &BTreeSet<SourceTable>) -> Result<(), Failure> {
         let linked = &catalog.scope.tables;
         let mut former = std::mem::take(&mut self.tables);
-        former.retain(|table, _| !changed.contains(table));
+        let locked = std::mem::take(&mut self.locked);
+        former.retain(|table, _| !changed.contains(table) && !locked.contains(table));
 
         let mut waiting = linked.to_vec();
         while let Some(table) = waiting.pop() {
@@ -110,7 +113,7 @@ impl ForeignKeys {
             let keys = match former.remove(&table) {
                 Some(keys) => keys,
                 None if self.tables.len() >= linked.len() + ANCESTORS_MAX => None,
-                None => catalog.create_statement(&table).await?.map(|text| parse(&table, &text)),
+                None => self.read(catalog, &table).await?,
             };
             waiting.extend(keys.iter().flatten().map(|key| key.parent.clone()));
             self.tables.insert(table, keys);
@@ -121,9 +124,24 @@ impl ForeignKeys {
         let has_one_server = scope.context.link.from.connections.len() == 1;
         let is_alone = |table: usize| has_one_server && scope.part(table).tables.len() == 1;
         self.compute_effects(&TableNameIndex::new(linked, true), &is_alone);
-        catalog.warn("foreign keys", self.unreadable().map(|table| warning(catalog, table)).collect());
+        let denied = self.unreadable().filter(|table| !self.locked.contains(table));
+        catalog.warn("foreign keys", denied.map(|table| warning(catalog, table)).collect());
         self.note_filtered_parents(catalog);
         Ok(())
+    }
+
+    async fn read(&mut self, catalog: &Catalog, table: &SourceTable) -> Result<Option<Vec<ForeignKey>>, Failure> {
+        match catalog.create_statement(table).await? {
+            CreateStatement::Text(text) => return Ok(Some(parse(table, &text))),
+            CreateStatement::Locked => _ = self.locked.insert(table.clone()),
+            CreateStatement::Denied => {}
+        }
+        Ok(None)
+    }
+
+    /// Whether the keys of some table are unknown only because it was locked.
+    pub fn await_lock(&self) -> bool {
+        !self.locked.is_empty()
     }
 
     /// Finds the linked tables with an ancestor whose changes the log omits.
@@ -149,7 +167,7 @@ impl ForeignKeys {
 
     /// Whether no linked table has a key that changes it.
     pub fn is_empty(&self) -> bool {
-        self.by_parent.is_empty()
+        self.by_parent.is_empty() && self.hidden == Reach::default()
     }
 
     /// The keys that refer to a table.
@@ -192,6 +210,7 @@ impl ForeignKeys {
 
         let mut hidden = Reach::default();
         for table in self.unreadable() {
+            hidden.on_update.extend(linked.find(&table.schema, &table.name));
             hidden.on_update.extend(graph.reached(table, RowChange::UpdatedAnywhere));
             hidden.on_delete.extend(graph.reached(table, RowChange::Deleted));
         }

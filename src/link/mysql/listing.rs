@@ -8,8 +8,7 @@ use super::session::{self, QUERY_TIMEOUT, answer, row, texts};
 use super::tokens::{SqlToken, tokens};
 use crate::connections::Database;
 use crate::context::Failure;
-use crate::listing::{Cascade, DescribedTable, Listing, NAMES_MAX};
-use crate::source::LISTED_TABLES_MAX;
+use crate::source::{Cascade, DescribedTable, LISTED_TABLES_MAX, Listing, NAMES_MAX};
 
 /// The types whose equal values always have the same JSON.
 const EXACT_TYPES: [&str; 7] = ["tinyint", "smallint", "mediumint", "int", "bigint", "binary", "varbinary"];

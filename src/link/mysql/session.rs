@@ -11,11 +11,7 @@ use crate::context::Failure;
 
 /// The time for one query with its result.
 pub const QUERY_TIMEOUT: Duration = Duration::from_secs(60);
-/// Makes a session give up a locked table soon, because all tables share it. MySQL has no shorter time.
-pub const SHORT_LOCK_WAIT: &str = "SET lock_wait_timeout = 1";
-/// Restores the wait of [`SETTINGS`].
-pub const LONG_LOCK_WAIT: &str = "SET lock_wait_timeout = 50";
-/// The error after such a wait.
+/// The error after a session has waited too long for a lock.
 pub const LOCKED: u16 = 1205;
 /// The protocol's limit. A row can be larger than the server's `max_allowed_packet`.
 const PACKET_BYTES_MAX: usize = 1 << 30;
@@ -26,6 +22,22 @@ const SETTINGS: [&str; 2] = [
      lock_wait_timeout = 50, wait_timeout = 2000000",
     "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED, READ ONLY",
 ];
+
+/// How long a session waits for a locked table. All tables of a link share its sessions.
+#[derive(Clone, Copy)]
+pub enum LockWait {
+    /// MySQL waits a second nevertheless.
+    None = 0,
+    /// Outlasts the lock of an ordinary migration.
+    Short = 1,
+    /// The wait of the [`SETTINGS`].
+    Long = 50,
+}
+
+/// Sets the wait of a session.
+pub async fn set_lock_wait(conn: &mut Conn, wait: LockWait) -> Result<(), Failure> {
+    answer(conn.query_drop(format!("SET lock_wait_timeout = {}", wait as u8))).await
+}
 
 /// Opens a read-only connection with the [`SETTINGS`].
 pub async fn open(database: &Database) -> Result<Conn, Failure> {

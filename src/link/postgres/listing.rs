@@ -8,8 +8,7 @@ use super::types::Types;
 use super::values::Kind;
 use crate::connections::Database;
 use crate::context::Failure;
-use crate::listing::{DescribedTable, Listing, NAMES_MAX};
-use crate::source::LISTED_TABLES_MAX;
+use crate::source::{DescribedTable, LISTED_TABLES_MAX, Listing, NAMES_MAX};
 
 /// Both queries read only catalogs that every user may read.
 const NAMES: &str = "SELECT to_json(ARRAY(

@@ -1,6 +1,6 @@
 //! Collects what prevents a link, with the statements that correct it.
 
-use crate::preparation::Correction;
+use crate::source::Correction;
 
 /// Causes, each with the statements that remove it. The statements can run in this order, each by itself.
 #[derive(Default)]

@@ -10,8 +10,7 @@ use super::settings::{ServerSettings, VERSION_MIN};
 use super::{checks, slot};
 use crate::connections::Database;
 use crate::context::Failure;
-use crate::preparation::Correction;
-use crate::source::Scope;
+use crate::source::{Correction, Scope};
 
 /// What the settings, the user's rights and the tables lack. It changes nothing.
 pub async fn corrections(database: &Database, scope: Scope) -> Result<Vec<Correction>, Failure> {

@@ -5,7 +5,8 @@
 //! | `interface` | what the runner needs from a source |
 //! | `event` | the events of a log, and their rows |
 //! | `scope` | the tables that one source serves, and their definitions |
-//! | `listed` | a table as a database lists it |
+//! | `listed`, `described` | a table as a database lists it, and with its columns |
+//! | `correction` | what prevents a link, with the statements that correct it |
 //! | `cursor` | the part of a log that has been read, in one form for all kinds of logs |
 //! | `shape` | builds the key and the document of a row from its columns |
 //! | `layout` | tells changes of a schema that leave the documents valid from those that need a copy |
@@ -13,7 +14,9 @@
 //! | `collations` | warns of keys that the database compares more loosely than Trivet |
 
 mod collations;
+mod correction;
 mod cursor;
+mod described;
 mod event;
 mod exclusions;
 mod interface;
@@ -23,7 +26,9 @@ mod scope;
 mod shape;
 
 pub(crate) use self::collations::loose_keys_warning;
+pub(crate) use self::correction::Correction;
 pub use self::cursor::{COMMIT_STREAM, Cursor, Point, Span, has_transactions};
+pub(crate) use self::described::{Cascade, DescribedTable, Listing, NAMES_MAX};
 pub use self::event::*;
 pub use self::exclusions::Exclusions;
 pub use self::interface::*;

@@ -98,7 +98,7 @@ impl FieldCollector {
         }
 
         stored.retain(|path| path != KEY_FIELD && !used.computed.contains_key(path) && !is_calculation(path));
-        let outermost = stored.iter().filter_map(|path| path.split('.').next());
+        let outermost = stored.iter().filter_map(|path| path.split('.').next()).filter(|name| !name.is_empty());
         self.fields_of(used.table).named.extend(outermost.map(str::to_owned));
         Ok(())
     }

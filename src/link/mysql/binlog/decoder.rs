@@ -217,6 +217,11 @@ impl BinlogDecoder {
         self.transactions.ready.push_back(Event { span, kind: EventKind::Passed });
     }
 
+    /// Makes the next rows use the present foreign keys.
+    pub fn forget_parents(&mut self) {
+        self.parents.clear();
+    }
+
     /// Notes that the open transaction may have changed any row.
     pub fn doubt_all(&mut self) -> Result<(), BinlogFault> {
         self.transactions.cascades()?.add_tables(&Vec::from_iter(0..self.scope.tables.len()));

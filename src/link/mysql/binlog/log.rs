@@ -142,6 +142,11 @@ impl Binlog {
                 self.decoder.add_finding(finding);
             }
 
+            if self.decoder.foreign_keys.await_lock() {
+                self.decoder.foreign_keys.refresh(&self.catalog, &Default::default()).await?;
+                self.decoder.forget_parents();
+            }
+
             let needs_bytes = match self.decode_received() {
                 Ok(needs_bytes) => needs_bytes,
                 Err(failure) => {

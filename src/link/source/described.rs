@@ -1,6 +1,6 @@
 //! The tables of a schema, as a database describes them.
 
-use crate::source::ListedTable;
+use super::ListedTable;
 
 /// The most names of tables that a listing reads. A selection can name tables of a schema up to this size.
 pub const NAMES_MAX: usize = 100_000;
