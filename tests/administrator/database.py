@@ -12,8 +12,10 @@ import databases
 from columns import Type
 from oracle import Row
 
-# A statement of the link that reads rows. With LIMIT 0, it only waits for DDL.
-READS_ROWS = re.compile(r"""\bSELECT\b.* FROM (?:ONLY )?([`"]?(?:shop|offers|checkout)[`"]?\.\S+)(?!.*LIMIT 0\b)""")
+# A statement of the link that reads rows. If the link only prepares it, or with LIMIT 0, it only waits for DDL.
+READS_ROWS = re.compile(
+    r"""(?<!Prepare\t)\bSELECT\b.* FROM (?:ONLY )?([`"]?(?:shop|offers|checkout)[`"]?\.\S+)(?!.*LIMIT 0\b)"""
+)
 
 
 class Database(ABC):

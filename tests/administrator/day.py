@@ -1,7 +1,8 @@
 """One day's database, node and links, and the checks of Trivet's claims.
 
 The rows do not change during a check. So a read whose source age is less than the time since the last change must
-have exactly the rows of SELECT, and so must a read after `link wait`.
+have exactly the rows of SELECT, and so must a read after `link wait`. Only the first may lack a new column, which the
+link fills in while the table stays fresh.
 """
 
 import json
@@ -47,6 +48,8 @@ class Day:
         self.links = Links(self.node, self.shop)
         # Only one link for all tables shows whole transactions.
         self.view: baskets.BasketView | None = None
+        # The columns that each table had at the last comparison after `link wait`.
+        self.filled: dict[str, set[str]] = {}
         self.is_paused = False
         # What has happened, for the report of a fault.
         self.transcript: list[str] = []
@@ -148,6 +151,7 @@ class Day:
         for table in self.links.tables():
             output = self.node.demand(f"scan {table.name} -o jsonl")
             self._compare(table, rows[table.name], output, "`link wait` succeeds with wrong rows")
+            self.filled[table.name] = {name for row in rows[table.name] for name in row}
         self._check_view()
 
     def copies(self) -> list[str]:
@@ -185,9 +189,16 @@ class Day:
 
     def _read_fresh(self, table: Table, rows: list[oracle.Row]) -> bool:
         output = self._scan_since(table.name, self.database.changed_at)
-        if output is not None:
-            self._compare(table, rows, output, "a read with a fresh source age has wrong rows")
-        return output is not None
+        if output is None:
+            return False
+
+        filled = {*self.filled.get(table.name, ()), *table.primary, *table.parents}
+        rows = [
+            {name: value if name in filled else oracle.OneOf((value, oracle.ABSENT)) for name, value in row.items()}
+            for row in rows
+        ]
+        self._compare(table, rows, output, "a read with a fresh source age has wrong rows")
+        return True
 
     def _scan_since(self, name: str, moment: float) -> str | None:
         """The rows, if the table or view claims to have all changes up to this moment."""

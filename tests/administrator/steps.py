@@ -139,11 +139,11 @@ def add_required_json(day: Day) -> None:
 @step(1)
 def add_generated_column(day: Day) -> None:
     """Adds a stored generated column, and later drops it."""
-    table = day.shop.tables["prices"]
-    alter(day, table, "ADD tripled INT GENERATED ALWAYS AS (id * 3) STORED")
+    table, name = day.shop.tables["prices"], f"tripled{day.shop.number()}"
+    alter(day, table, f"ADD {name} INT GENERATED ALWAYS AS (id * 3) STORED")
     day.shop.write(*day.shop.changes())
     day.check()
-    alter(day, table, "DROP tripled")
+    alter(day, table, f"DROP {name}")
 
 
 @step(1)
@@ -272,6 +272,7 @@ def alter_include(day: Day) -> None:
     """Adds a column to `include`, or removes one."""
     table = pick_table_with_include(day)
     with without_copy(day):
+        day.resume()
         table.included ^= {day.random.choice(list(table.columns))}
         day.note(f"{table.name} includes {sorted(table.included)}")
         change_links(day)
