@@ -25,19 +25,6 @@ const DOUBT_WAIT_MAX: Duration = Duration::from_secs(1);
 /// How often unchanged tables get a new cut. Their shards keep all history since the last one.
 const IDLE_CUT_EVERY: Duration = Duration::from_secs(30);
 
-/// The cut that the feeds of a table carry. The default keeps the cut of an earlier runner.
-#[derive(Clone, Copy, Default)]
-pub struct TableCut {
-    /// The timestamp of the snapshot.
-    pub version: Timestamp,
-    /// How many of the table's batches with rows the snapshot contains. `None` unless the table has the link's last cut.
-    pub batches: Option<u64>,
-    /// How often the table has got a cut, or its cut was found to have all changes of the link.
-    pub renewals: u64,
-    /// The number of doubts when the table began to have open ones.
-    first_doubts: Option<u64>,
-}
-
 /// The times that decide whether a cut is due.
 #[derive(Default)]
 pub struct CutSchedule {

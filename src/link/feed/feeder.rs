@@ -1,10 +1,13 @@
 //! The state that the activities of a started link share.
 
 use std::collections::BTreeSet;
+use std::convert::Infallible;
 use std::sync::{Arc, Once};
+use std::time::Duration;
 
 use futures::future::try_join_all;
 use tokio::sync::{Mutex, Semaphore, watch};
+use trivet_base::runtime::sleep;
 use trivet_client::Client;
 
 use super::budget::DocumentBudget;
@@ -20,6 +23,8 @@ use crate::source::{Cursor, Event, EventKind};
 
 /// Maximum number of tables of a link whose sweeps hold rows at the same time.
 const SWEEPS_MAX: usize = 2;
+/// How often a link asks for changes of its views.
+const VIEWS_EVERY: Duration = Duration::from_secs(1);
 
 /// A link that has claimed its tables. Its stream, marks and sweeps share this state.
 pub struct StartedLink<'a> {
@@ -122,7 +127,9 @@ impl<'a> StartedLink<'a> {
     async fn follow_migration(&self, by_part: &[Vec<(usize, Event)>]) -> bool {
         let is_migration = |(_, event): &(usize, Event)| match &event.kind {
             EventKind::Altered(tables) => !tables.is_empty(),
-            kind => matches!(kind, EventKind::Reshaped(_)),
+            // DDL that keeps the columns can still change their values. No cut may mix those with later rows.
+            EventKind::Redefined { has_other_fields, .. } => *has_other_fields || self.cutter.is_active(),
+            _ => false,
         };
         for (feeder, events) in self.feeders.iter().zip(by_part) {
             if events.iter().any(is_migration) {
@@ -143,8 +150,19 @@ impl<'a> StartedLink<'a> {
         if has_changed { saver.save().await } else { Ok(()) }
     }
 
+    /// Gives the tables each change of their views.
+    pub async fn keep_watching_views(&self) -> Result<Infallible, Failure> {
+        loop {
+            sleep(VIEWS_EVERY).await;
+            // The feeds report a failure of the cluster, and the known views stay valid meanwhile.
+            if let Err(error) = self.refresh_views().await {
+                tracing::debug!(link = self.context.name, error = error.message, "the link cannot list its views");
+            }
+        }
+    }
+
     /// Reads the views again, and gives the tables their changes.
-    pub async fn refresh_views(&self) -> trivet_base::types::Result<()> {
+    async fn refresh_views(&self) -> trivet_base::types::Result<()> {
         let mut views = self.views.lock().await;
         if views.refresh(self.feeders[0].client, &self.context.name).await? {
             for feeder in &self.feeders {

@@ -16,15 +16,14 @@ use super::compare::KeyProbe;
 use super::feeder::{Feeder, StartedLink};
 use super::position::{SweepStep, SweepTally, TableSet};
 use super::references::References;
-use super::removed_parents::take_removed_parents;
 use super::rounds::SweepRound;
 use super::sweep::take_turn;
 use super::writer::FeedWriter;
 use crate::context::Failure;
-use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX};
+use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, ParentKey};
 
-/// How often an inquiry checks whether the cursor has reached the transaction of a cascade.
-const CURSOR_POLL: Duration = Duration::from_millis(5);
+/// How often a waiting inquiry checks the cursor, or the table of the parents.
+const POLL_EVERY: Duration = Duration::from_millis(5);
 /// Maximum number of prefixes that are read at once, and of the rows in each of their pages.
 const SCANS_MAX: usize = 16;
 const PREFIX_ROWS_MAX: usize = CHUNK_ROWS_MAX / SCANS_MAX;
@@ -38,7 +37,7 @@ pub async fn inquire(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<bool
             break writer.doubts.begin();
         }
         drop(writer);
-        sleep(CURSOR_POLL).await;
+        sleep(POLL_EVERY).await;
     };
 
     for key in begun.ancestors.keys() {
@@ -73,6 +72,27 @@ pub async fn inquire(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<bool
     writer.doubts.end();
     writer.position.plan.doubted = writer.doubts.tables();
     Ok(true)
+}
+
+/// Waits for the parent rows that cascades have deleted so far. `None` if any row may be gone.
+async fn take_removed_parents(link: &StartedLink<'_>, key: &ParentKey) -> Option<References> {
+    let parent = &link.feeders[link.servers.scopes[0].part_of(key.parent)];
+    let mut awaited = None;
+    loop {
+        // Between two batches, both tables have the same events.
+        let no_events = link.cutter.suspend().await;
+        let mut writer = parent.writer.lock().await;
+        let doubts = *awaited.get_or_insert(writer.doubts.raised());
+        if !writer.position.plan.is_complete() || writer.delay.is_some() {
+            return None;
+        }
+
+        if writer.doubts.have_resolved(doubts) {
+            return writer.removed_parents.take(key);
+        }
+        drop((writer, no_events));
+        sleep(POLL_EVERY).await;
+    }
 }
 
 /// A running inquiry. Each step returns false if a table has become stale.

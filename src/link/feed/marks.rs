@@ -16,9 +16,8 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, sleep_until};
 use trivet_base::types::Timestamp;
 
-use super::cuts::TableCut;
 use super::feeder::{Feeder, StartedLink};
-use super::ranges::Versions;
+use super::ranges::{TableCut, Versions};
 use super::writer::FeedWriter;
 use crate::context::Failure;
 use crate::source::Cursor;

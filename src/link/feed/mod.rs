@@ -110,7 +110,7 @@ pub async fn run(
         biased;
         failed = marks::keep_marking(&link) => failed,
         Some(failed) = sweeps.next(), if link.servers.have_tables() => failed,
-        failed = views::keep_watching(&link), if link.servers.have_tables() => failed,
+        failed = link.keep_watching_views(), if link.servers.have_tables() => failed,
         failed = stream::keep_following(&link, logs) => failed,
     }
 }

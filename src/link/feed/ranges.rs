@@ -12,7 +12,6 @@ use trivet_base::runtime::{Backoff, sleep};
 use trivet_base::types::{FEED_POSITION_BYTES_MAX, FedRange, Feed, Timestamp};
 use trivet_client::{Claimed, Table};
 
-use super::cuts::TableCut;
 use super::position::FeedPosition;
 use crate::context::{Context, Failure};
 use crate::progress::to_json;
@@ -45,6 +44,19 @@ pub struct FeedBatch {
 
 /// The version of an acknowledged feed of each range, by the bounds of the range.
 pub type Versions = BTreeMap<(Bytes, Bytes), Timestamp>;
+
+/// The cut that the feeds of a table carry. The default keeps the cut of an earlier runner.
+#[derive(Clone, Copy, Default)]
+pub struct TableCut {
+    /// The timestamp of the snapshot.
+    pub version: Timestamp,
+    /// How many of the table's batches with rows the snapshot contains. `None` unless the table has the link's last cut.
+    pub batches: Option<u64>,
+    /// How often the table has got a cut, or its cut was found to have all changes of the link.
+    pub renewals: u64,
+    /// The number of doubts when the table began to have open ones.
+    pub first_doubts: Option<u64>,
+}
 
 /// The claimed ranges of a table.
 pub struct ClaimedRanges {

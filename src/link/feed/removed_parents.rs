@@ -1,20 +1,17 @@
 //! Follows a cascade from the children of a deleted row to their own children.
 //!
 //! The log shows only the deleted order. The link finds its items in Trivet, and only their documents say which options
-//! have gone with them. So while a table has doubts, it notes each document that it replaces or deletes. The table of the
-//! options waits until those doubts are resolved, and then looks up the children of the noted rows.
+//! have gone with them. So from the start of that transaction until its doubts are resolved, the table of the items notes
+//! each document that it replaces or deletes. The table of the options then looks up the children of the noted rows.
 //!
 //! Noting too many rows only costs look-ups. If the table may never have had a deleted row, its children are compared
 //! whole.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
 
 use bytes::Bytes;
-use trivet_base::runtime::sleep;
 
-use super::feeder::StartedLink;
 use super::references::References;
 use super::servers::fields;
 use super::writer::{FeedWriter, StoredValues};
@@ -22,12 +19,23 @@ use crate::source::{ParentKey, Point, Reference, Span};
 
 /// Maximum number of rows that a table notes for one foreign key.
 const ROWS_MAX: usize = 32_768;
-/// How often a table checks whether the table of its parents has resolved its doubts.
-const PARENT_POLL: Duration = Duration::from_millis(5);
 
-/// The noted rows of one table, for each foreign key that a cascade has passed.
+/// The rows that cascades may have deleted from one table.
 #[derive(Default)]
-pub struct RemovedParents(BTreeMap<Arc<ParentKey>, NotedRows>);
+pub struct RemovedParents {
+    /// The noted rows for each foreign key that a cascade has passed.
+    by_key: BTreeMap<Arc<ParentKey>, NotedRows>,
+    /// For each server, its last transaction with such a cascade. That transaction can insert a deleted row again.
+    transactions: BTreeMap<usize, Span>,
+}
+
+impl RemovedParents {
+    /// Removes the noted rows of a foreign key. `None` if any row may be gone.
+    pub fn take(&mut self, key: &ParentKey) -> Option<References> {
+        let rows = std::mem::take(self.by_key.get_mut(key)?);
+        (!rows.is_incomplete).then_some(rows.references)
+    }
+}
 
 #[derive(Default)]
 struct NotedRows {
@@ -69,39 +77,20 @@ impl FeedWriter<'_> {
         let is_repeated = self.ahead[server].contains(&first_row);
         let has_letters = self.saver.progress.lock().letters.all().any(|letter| letter.table == self.letter_table);
         let may_lack_rows = !self.position.plan.is_complete() || self.doubts.may_hide_rows() || has_letters;
-        self.removed_parents.0.entry(key.clone()).or_default().is_incomplete |= is_repeated || may_lack_rows;
+        self.removed_parents.by_key.entry(key.clone()).or_default().is_incomplete |= is_repeated || may_lack_rows;
+        self.removed_parents.transactions.insert(server, Span { end: Point(span.start.0 + 1, 0), ..span.clone() });
     }
 
     /// Whether the table must read each document before it replaces it.
     pub fn notes_removed_parents(&self) -> bool {
-        !self.removed_parents.0.is_empty() && self.doubts.are_open()
+        let RemovedParents { by_key, transactions } = &self.removed_parents;
+        let is_unfinished = |(server, span): (&usize, &Span)| !self.position.cursors[*server].contains(span);
+        !by_key.is_empty() && (self.doubts.are_open() || transactions.iter().any(is_unfinished))
     }
 
     /// Notes the present document of a key, which the next edit replaces or deletes.
     pub fn note_replaced(&mut self, stored: &StoredValues, key: &Bytes) {
         let Some(document) = self.value(stored, key).filter(|_| self.notes_removed_parents()).cloned() else { return };
-        self.removed_parents.0.iter_mut().for_each(|(key, rows)| rows.add(key, &document));
-    }
-}
-
-/// Waits for the parent rows that cascades have deleted so far. `None` if any row may be gone.
-pub async fn take_removed_parents(link: &StartedLink<'_>, key: &Arc<ParentKey>) -> Option<References> {
-    let parent = &link.feeders[link.servers.scopes[0].part_of(key.parent)];
-    let mut awaited = None;
-    loop {
-        // Between two batches, both tables have the same events.
-        let no_events = link.cutter.suspend().await;
-        let mut writer = parent.writer.lock().await;
-        let doubts = *awaited.get_or_insert(writer.doubts.raised());
-        if !writer.position.plan.is_complete() || writer.delay.is_some() {
-            return None;
-        }
-
-        if writer.doubts.have_resolved(doubts) {
-            let rows = std::mem::take(writer.removed_parents.0.get_mut(key)?);
-            return (!rows.is_incomplete).then_some(rows.references);
-        }
-        drop((writer, no_events));
-        sleep(PARENT_POLL).await;
+        self.removed_parents.by_key.iter_mut().for_each(|(key, rows)| rows.add(key, &document));
     }
 }

@@ -101,7 +101,9 @@ fn distribute(scope: &Scope, events: Events) -> Vec<Events> {
             let first = part.tables.start;
             let own = match &mut kind {
                 Some(
-                    EventKind::Changed { table, .. } | EventKind::Cascaded { table, .. } | EventKind::Reshaped(table),
+                    EventKind::Changed { table, .. }
+                    | EventKind::Cascaded { table, .. }
+                    | EventKind::Redefined { table, .. },
                 ) if part.tables.contains(table) => {
                     *table -= first;
                     kind.take()

@@ -4,20 +4,12 @@
 //! waits with its present rows, until the column is back or no view uses it.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::convert::Infallible;
-use std::time::Duration;
 
-use trivet_base::runtime::sleep;
 use trivet_base::types::{Reason, Result};
 use trivet_client::Client;
 use trivet_wire::proto::v1::LinkedView;
 
-use super::feeder::StartedLink;
 use super::writer::FeedWriter;
-use crate::context::Failure;
-
-/// How often a link asks for changes of its views.
-const WATCH_EVERY: Duration = Duration::from_secs(1);
 
 /// The views that read the tables of a link.
 #[derive(Default)]
@@ -61,17 +53,6 @@ impl LinkedViews {
             }
         }
         found
-    }
-}
-
-/// Gives the tables each change of their views.
-pub async fn keep_watching(link: &StartedLink<'_>) -> Result<Infallible, Failure> {
-    loop {
-        sleep(WATCH_EVERY).await;
-        // The feeds report a failure of the cluster, and the known views stay valid meanwhile.
-        if let Err(error) = link.refresh_views().await {
-            tracing::debug!(link = link.context.name, error = error.message, "the link cannot list its views");
-        }
     }
 }
 

@@ -67,7 +67,7 @@ pub enum CreateStatement {
     Text(String),
     /// The user may not read the table.
     Denied,
-    /// Another session locks its definition, as MariaDB does while it loads a dump.
+    /// Another session locks its definition, as while it loads a dump.
     Locked,
 }
 
@@ -90,6 +90,8 @@ pub struct Catalog {
     /// For each table, the checksum at its last read. `None` requests another read.
     checksums: Mutex<Vec<Option<String>>>,
     tables: Mutex<Vec<Option<Arc<MysqlTable>>>>,
+    /// Whether no earlier start has saved the columns of a table.
+    is_new_link: bool,
     /// Whether it has read each definition once.
     is_loaded: AtomicBool,
     /// The tables whose definitions were locked at their last read.
@@ -119,6 +121,7 @@ impl Catalog {
             conn: conn.into(),
             checksums: vec![None; scope.tables.len()].into(),
             tables: vec![None; scope.tables.len()].into(),
+            is_new_link: scope.parts.iter().all(|part| part.columns.lock().layout.is_none()),
             is_loaded: AtomicBool::new(false),
             locked: Mutex::default(),
             scope,
@@ -167,12 +170,10 @@ impl Catalog {
         if problems.is_empty() { Ok(()) } else { Err(Failure::stop(Vec::from_iter(problems).join("\n"))) }
     }
 
-    /// The result of `SHOW CREATE TABLE` for any table. MySQL locks a definition only while DDL runs, and cannot test a
-    /// lock without waiting. So the link waits there.
+    /// The result of `SHOW CREATE TABLE` for any table.
     pub async fn create_statement(&self, name: &SourceTable) -> Result<CreateStatement, Failure> {
         let mut conn = self.conn.lock().await;
-        let wait = if self.flavor == Flavor::Mysql { LockWait::Long } else { self.lock_wait(name) };
-        set_lock_wait(&mut conn, wait).await?;
+        set_lock_wait(&mut conn, self.lock_wait(name)).await?;
 
         let found =
             within(QUERY_TIMEOUT, conn.query_first(format!("SHOW CREATE TABLE {}", quoted_table(name)))).await?;
@@ -222,6 +223,9 @@ impl Catalog {
             }
             Err(error) if is_missing(&error) => None,
             Err(_) if is_locked && self.is_loaded.load(Relaxed) => return Ok(false),
+            Err(_) if is_locked && !self.is_new_link => Some(MysqlTable::unreadable(format!(
+                "another session locks {name}: the link continues after that lock"
+            ))),
             // Without the right, the server does not reveal whether the table exists, or which columns the log will have.
             Err(error) if is_denied(&error) => {
                 let grant = format!("GRANT SELECT ON {}.* TO {};", quoted(&name.schema), self.account);
@@ -235,9 +239,9 @@ impl Catalog {
         Ok(true)
     }
 
-    /// A start needs all definitions. Later, a locked table must not hold up the others.
+    /// A new link needs all definitions. Later, a locked table must not hold up the others.
     fn lock_wait(&self, name: &SourceTable) -> LockWait {
-        if !self.is_loaded.load(Relaxed) {
+        if self.is_new_link && !self.is_loaded.load(Relaxed) {
             LockWait::Long
         } else if self.locked.lock().contains(name) {
             LockWait::None

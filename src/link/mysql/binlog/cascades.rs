@@ -45,11 +45,16 @@ impl Cascades {
         self.bytes = 0;
     }
 
+    /// Replaces each descent by the whole table of its children.
+    pub fn forget_descents(&mut self) {
+        self.tables.extend(std::mem::take(&mut self.descents).iter().map(|key| key.child));
+    }
+
     /// The events for all tables but those that are copied anyway.
     pub fn into_events(mut self, copied: &BTreeSet<usize>) -> Vec<EventKind> {
         // A table that is copied does not name the rows that it loses.
         if self.descents.iter().any(|key| copied.contains(&key.parent)) {
-            self.tables.extend(std::mem::take(&mut self.descents).iter().map(|key| key.child));
+            self.forget_descents();
         }
 
         let parents = self.parents.into_iter().filter(|(table, _)| !self.tables.contains(table));

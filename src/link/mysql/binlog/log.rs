@@ -30,6 +30,9 @@ const SEARCH_MAX: Duration = Duration::from_secs(300);
 const STALL_MAX: Duration = Duration::from_secs(10);
 /// Other tasks run after this many decoded bytes.
 const TURN_BYTES_MAX: usize = 1 << 20;
+/// The pause after a read of locked foreign keys is this many times as long as the read. MySQL cannot test a lock without
+/// waiting, and the log stands still meanwhile.
+const LOCK_PAUSE_FACTOR: u32 = 9;
 
 struct Binlog {
     server: Arc<Server>,
@@ -45,6 +48,8 @@ struct Binlog {
     silence_max: Duration,
     /// While only heartbeats arrive: since when, at which offset, and the end that the server had reported then.
     idle: Option<(Instant, Point, Cursor)>,
+    /// The earliest time for another read of locked foreign keys.
+    retry_keys_at: Option<Instant>,
     /// A failure that the runner gets only after all events before it.
     failure: Option<Failure>,
 }
@@ -98,6 +103,7 @@ pub async fn follow(
         is_accepted: false,
         silence_max: SEARCH_MAX,
         idle: None,
+        retry_keys_at: None,
         failure: None,
     };
 
@@ -142,10 +148,7 @@ impl Binlog {
                 self.decoder.add_finding(finding);
             }
 
-            if self.decoder.foreign_keys.await_lock() {
-                self.decoder.foreign_keys.refresh(&self.catalog, &Default::default()).await?;
-                self.decoder.forget_parents();
-            }
+            self.retry_locked_keys().await?;
 
             let needs_bytes = match self.decode_received() {
                 Ok(needs_bytes) => needs_bytes,
@@ -172,6 +175,18 @@ impl Binlog {
             } else if !needs_bytes {
                 yield_now().await;
             }
+        }
+        Ok(())
+    }
+
+    /// Reads the foreign keys of the tables that were locked.
+    async fn retry_locked_keys(&mut self) -> Result<(), Failure> {
+        let clock = &self.catalog.scope.context.clock;
+        let began = clock.now();
+        if self.decoder.foreign_keys.await_lock() && self.retry_keys_at.is_none_or(|due| began >= due) {
+            self.decoder.foreign_keys.refresh(&self.catalog, &Default::default()).await?;
+            self.decoder.forget_parents();
+            self.retry_keys_at = Some(clock.now() + (clock.now() - began) * LOCK_PAUSE_FACTOR);
         }
         Ok(())
     }

@@ -168,16 +168,23 @@ impl Transactions {
     }
 
     /// Makes the events of an ended transaction ready, and returns its span.
-    fn release(&mut self, OpenTransaction { span, held, rows, .. }: OpenTransaction) -> Span {
+    fn release(&mut self, OpenTransaction { span, mut held, rows, released, .. }: OpenTransaction) -> Span {
+        let begun = rows_until(&span, rows.max(1));
+        let at_start = |kind| Event { span: Span { end: begun.start, ..begun.clone() }, kind };
+
+        // A row can replace one that a cascade has deleted. The runner must know of the cascade before it applies the row.
+        if released > 0 {
+            held.cascades.forget_descents();
+        }
+        let descents = held.cascades.descents.iter().filter(|key| held.has_rows_of(key.parent));
+        self.ready.extend(descents.cloned().map(EventKind::Descended).map(at_start));
         self.ready.extend(held.rows);
 
         let cascades = held.cascades.into_events(&held.altered);
         if !cascades.is_empty() {
             // The runner looks children up as soon as its cursor is visible. So that must have a part of this transaction.
-            let begun = rows_until(&span, rows.max(1));
-            let empty = Span { end: begun.start, ..begun.clone() };
-            self.ready.push_back(Event { span: begun, kind: EventKind::Passed });
-            self.ready.extend(cascades.into_iter().map(|kind| Event { span: empty.clone(), kind }));
+            self.ready.push_back(Event { span: begun.clone(), kind: EventKind::Passed });
+            self.ready.extend(cascades.into_iter().map(at_start));
         }
 
         let kind =
@@ -224,6 +231,10 @@ impl OpenTransaction {
 impl HeldEffects {
     fn size(&self) -> usize {
         self.bytes + self.cascades.bytes
+    }
+
+    fn has_rows_of(&self, wanted: usize) -> bool {
+        self.rows.iter().any(|row| matches!(row.kind, EventKind::Changed { table, .. } if table == wanted))
     }
 
     fn replace_by_sweeps(&mut self) {

@@ -2,6 +2,8 @@
 
 use std::time::Instant;
 
+use serde_json::Value;
+
 use super::case::{Case, Lock, head_of, items_of};
 use super::comparisons::{Rows, View};
 
@@ -71,7 +73,10 @@ pub async fn overlapping_copies_hold_the_cut(case: Case<'_>, first_released: &st
 
     let (first, second) = if first_released == "items" { (items, orders) } else { (orders, items) };
     first.release().await;
-    case.fresh_documents(&format!("@_{first_released}")).await;
+    let released = case.named(&format!("@_{first_released}"));
+    let is_other = |copy: &Value| copy["table"] != released;
+    case.described("one table is copied", |link| link["copies"].as_array().is_some_and(|all| all.iter().all(is_other)))
+        .await;
     case.assert_table(first_released, &[]).await;
     assert_only_pages_are_held(case, &pages, moment).await;
 
