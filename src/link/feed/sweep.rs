@@ -86,7 +86,7 @@ pub async fn keep_sweeping(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Resul
     }
 }
 
-/// Pauses after a failure of the table. The status shows that failure if somebody waits for the work.
+/// Pauses after a failure of the table. That failure is only a warning unless somebody waits for the work.
 async fn has_succeeded(
     link: &StartedLink<'_>,
     feeder: &Feeder<'_>,
@@ -98,6 +98,10 @@ async fn has_succeeded(
         outcome => outcome.map(|()| None)?,
     };
     let has_failed = delay.is_some();
+    let table = feeder.context.link.table();
+    let warning =
+        delay.iter().filter(|_| !is_awaited).map(|text| format!("the regular repair of {table} waits: {text}"));
+    link.context.notes.set(&format!("repair {table}"), warning.collect());
     feeder.writer.lock().await.delay = delay.filter(|_| is_awaited);
 
     if has_failed {

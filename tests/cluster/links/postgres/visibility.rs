@@ -25,13 +25,14 @@ async fn sweeps_wait_for_a_commit_that_waits_for_a_standby() {
     eventually("the link applies the update", has_update).await;
     assert_eq!(it.server.value("SELECT v FROM t WHERE id = 1").await, "a");
     let (site, server) = (&it.site, &it.server);
-    it.reports("t", WAITS).await;
+    let is_waiting = |link: &serde_json::Value| link["warnings"].to_string().contains(WAITS);
+    site.described("t", "the regular repair waits", is_waiting).await;
 
     // After a start, the link has not decoded the commit.
     it.pause().await;
-    site.described("t", "the error is gone", |link| link["error"].is_null()).await;
+    site.described("t", "the warning is gone", |link| !is_waiting(link)).await;
     site.run("link resume t").ok();
-    it.reports("t", WAITS).await;
+    site.described("t", "the regular repair waits again", is_waiting).await;
     server.sql("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'").await;
     commit.await.expect("the commit ends");
     assert_eq!(site.run("link verify t -o json").json()["mismatches"], 0);
