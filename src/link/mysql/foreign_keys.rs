@@ -4,13 +4,16 @@
 //! reads the keys of the linked tables and of all their ancestors, and computes which linked tables each key can change.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
 
 use trivet_base::types::SourceTable;
 
 use super::catalog::{Catalog, CreateStatement, TableNameIndex};
 use super::connect::quoted;
+use super::server::Server;
 use super::tokens::{SqlToken, tokens};
 use crate::context::Failure;
+use crate::source::{Cursor, Span};
 
 /// Maximum number of ancestors besides the linked tables. Further ones count as unreadable.
 const ANCESTORS_MAX: usize = 16_384;
@@ -92,6 +95,8 @@ pub struct ForeignKeys {
     tables: BTreeMap<SourceTable, Option<Vec<ForeignKey>>>,
     /// The tables whose keys the next refresh reads again, because they were locked.
     locked: BTreeSet<SourceTable>,
+    /// For each table, the end of the log after its keys were read.
+    read_until: BTreeMap<SourceTable, Arc<Cursor>>,
     by_parent: HashMap<TableName, Vec<Relation>>,
     /// The effects of a change in any table, because it may be the parent of an unreadable one.
     pub hidden: Reach,
@@ -99,11 +104,17 @@ pub struct ForeignKeys {
 
 impl ForeignKeys {
     /// Reads the keys of these tables again, and those of all tables that are not known yet.
-    pub async fn refresh(&mut self, catalog: &Catalog, changed: &BTreeSet<SourceTable>) -> Result<(), Failure> {
+    pub async fn refresh(
+        &mut self,
+        server: &Server,
+        catalog: &Catalog,
+        changed: &BTreeSet<SourceTable>,
+    ) -> Result<(), Failure> {
         let linked = &catalog.scope.tables;
         let mut former = std::mem::take(&mut self.tables);
         let locked = std::mem::take(&mut self.locked);
         former.retain(|table, _| !changed.contains(table) && !locked.contains(table));
+        self.read_until.retain(|table, _| former.contains_key(table));
 
         let mut waiting = linked.to_vec();
         while let Some(table) = waiting.pop() {
@@ -117,6 +128,12 @@ impl ForeignKeys {
             };
             waiting.extend(keys.iter().flatten().map(|key| key.parent.clone()));
             self.tables.insert(table, keys);
+        }
+
+        let end = Arc::new(server.end().await?);
+        self.read_until.retain(|table, _| self.tables.contains_key(table));
+        for table in self.tables.keys() {
+            self.read_until.entry(table.clone()).or_insert_with(|| end.clone());
         }
 
         // The runner follows deleted rows only through a table of Trivet that has a single source.
@@ -168,6 +185,12 @@ impl ForeignKeys {
     /// Whether no linked table has a key that changes it.
     pub fn is_empty(&self) -> bool {
         self.by_parent.is_empty() && self.hidden == Reach::default()
+    }
+
+    /// The keys of a table, if the link has read them before this transaction ran.
+    pub fn known_before(&self, name: &TableName, transaction: &Span) -> Option<&[ForeignKey]> {
+        let [table] = &self.named(|other| other == name)[..] else { return None };
+        self.tables[table].as_deref().filter(|_| !self.read_until[table].contains(transaction))
     }
 
     /// The keys that refer to a table.

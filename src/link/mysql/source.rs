@@ -42,7 +42,7 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
     check(&server, &catalog, &mut conn).await?;
     if catalog.scope.context.is_check() {
         // A running link gets these warnings when it opens the log.
-        ForeignKeys::default().refresh(&catalog, &Default::default()).await?;
+        ForeignKeys::default().refresh(&server, &catalog, &Default::default()).await?;
     }
 
     let warnings_due = catalog.scope.context.clock.now().into();

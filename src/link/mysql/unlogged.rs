@@ -46,6 +46,16 @@ struct Signs {
     counters: u32,
 }
 
+impl Signs {
+    fn from_bits(bits: u64) -> Signs {
+        Signs { created: (bits >> 32) as u32, counters: bits as u32 }
+    }
+
+    fn bits(self) -> u64 {
+        (u64::from(self.created) << 32) | u64::from(self.counters)
+    }
+}
+
 /// Tables that may have changed without events.
 pub struct UnloggedChange {
     /// The tables with new creation times, in the server's seconds.
@@ -56,6 +66,17 @@ pub struct UnloggedChange {
     pub span: Span,
     /// The end of the log after the signs were read.
     after: Cursor,
+}
+
+impl UnloggedChange {
+    /// Its place in the cursor if logged statements explain it. The next start no longer knows these statements, so it
+    /// must not find their creation times again.
+    pub fn explained_span(&self) -> Span {
+        let Point(count, bits) = self.span.end;
+        let mut signs = Signs::from_bits(bits);
+        signs.created = self.created.values().copied().fold(signs.created, u32::max);
+        Span { end: Point(count, signs.bits()), ..self.span.clone() }
+    }
 }
 
 struct WatchState {
@@ -89,8 +110,7 @@ impl UnloggedWatch {
         applied: &Cursor,
         has_moved: bool,
     ) -> Result<Span, Failure> {
-        let stored =
-            from.end(FINDINGS).map(|Point(_, bits)| Signs { created: (bits >> 32) as u32, counters: bits as u32 });
+        let stored = from.end(FINDINGS).map(|Point(_, bits)| Signs::from_bits(bits));
         // The signs of another server say nothing about this one.
         let signs = match stored.filter(|_| !has_moved) {
             Some(signs) => signs,
@@ -144,8 +164,7 @@ impl UnloggedWatch {
 
 impl WatchState {
     fn span(&self) -> Span {
-        let bits = (u64::from(self.signs.created) << 32) | u64::from(self.signs.counters);
-        Span::until(&FINDINGS.into(), Point(self.count, bits))
+        Span::until(&FINDINGS.into(), Point(self.count, self.signs.bits()))
     }
 
     /// Whether the counters have changed lately, or a counted statement may have ended.

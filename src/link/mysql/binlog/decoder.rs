@@ -192,9 +192,9 @@ impl BinlogDecoder {
     }
 
     /// Doubts the tables of a finding that no logged statement explains.
-    pub fn add_finding(&mut self, UnloggedChange { created, covers_all, span, .. }: UnloggedChange) {
+    pub fn add_finding(&mut self, finding: UnloggedChange) {
         let mut doubted = BTreeSet::new();
-        for (table, second) in created {
+        for (&table, &second) in &finding.created {
             // The two times come from different readings of the clock.
             if self.touched.get(&table).is_none_or(|ended| second > ended.saturating_add(1)) {
                 doubted.insert(table);
@@ -202,7 +202,7 @@ impl BinlogDecoder {
                 self.outdated.keys.insert(self.scope.tables[table].clone());
             }
         }
-        if covers_all {
+        if finding.covers_all {
             doubted.extend(0..self.scope.tables.len());
             self.outdated.keys.extend(self.foreign_keys.named(|_| true));
         }
@@ -211,6 +211,7 @@ impl BinlogDecoder {
         self.outdated.tables.extend(&doubted);
         self.parents.clear();
 
+        let span = if doubted.is_empty() { finding.explained_span() } else { finding.span };
         let empty = Span { end: span.start, ..span.clone() };
         let doubt = |table| Event { span: empty.clone(), kind: EventKind::Cascaded { table, parent: None } };
         self.transactions.ready.extend(doubted.into_iter().map(doubt));
@@ -291,7 +292,17 @@ impl BinlogDecoder {
         }
 
         let keys = &self.foreign_keys;
-        let has_keys = |name: &TableName| targets.effect_on(name).has(TableEffect::KEYS);
+        let span = self.transactions.span()?.clone();
+        let effect_on = |name: &TableName| match targets.effect_on(name) {
+            effect if !effect.has(TableEffect::DROPS_CONSTRAINT) => effect,
+            effect => match keys.known_before(name, &span) {
+                Some([]) => effect,
+                Some(_) => effect | TableEffect::KEYS,
+                None => effect | TableEffect::LOST_KEYS,
+            },
+        };
+
+        let has_keys = |name: &TableName| effect_on(name).has(TableEffect::KEYS);
         let changes_keys = !targets.databases.is_empty() || targets.tables.keys().any(has_keys);
         let rekeyed = if changes_keys { keys.named(has_keys) } else { Vec::new() };
         let mut names: BTreeSet<TableName> = rekeyed.iter().map(|it| table_name(&it.schema, &it.name)).collect();
@@ -300,7 +311,7 @@ impl BinlogDecoder {
         self.outdated.keys.extend(keys.unreadable().filter(|_| targets.is_grant).cloned());
 
         for name in &names {
-            let effect = targets.effect_on(name);
+            let effect = effect_on(name);
             let linked = self.names_in_any_case.find(&name.0, &name.1);
             if effect.has(TableEffect::ROWS) {
                 self.transactions.alter(linked)?;

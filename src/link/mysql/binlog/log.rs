@@ -78,7 +78,7 @@ pub async fn follow(
         trail,
     );
     decoder.xa_commits = server.xa_commits.clone();
-    decoder.foreign_keys.refresh(&catalog, &Default::default()).await?;
+    decoder.foreign_keys.refresh(&server, &catalog, &Default::default()).await?;
 
     let mut wire = connect(&server).await?;
     let request = match server.flavor {
@@ -184,7 +184,7 @@ impl Binlog {
         let clock = &self.catalog.scope.context.clock;
         let began = clock.now();
         if self.decoder.foreign_keys.await_lock() && self.retry_keys_at.is_none_or(|due| began >= due) {
-            self.decoder.foreign_keys.refresh(&self.catalog, &Default::default()).await?;
+            self.decoder.foreign_keys.refresh(&self.server, &self.catalog, &Default::default()).await?;
             self.decoder.forget_parents();
             self.retry_keys_at = Some(clock.now() + (clock.now() - began) * LOCK_PAUSE_FACTOR);
         }
@@ -207,7 +207,7 @@ impl Binlog {
         }
         unlogged.into_iter().for_each(|table| self.catalog.note_gap(table));
         if !keys.is_empty() {
-            self.decoder.foreign_keys.refresh(&self.catalog, &keys).await?;
+            self.decoder.foreign_keys.refresh(&self.server, &self.catalog, &keys).await?;
         }
         Ok(())
     }

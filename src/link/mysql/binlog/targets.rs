@@ -32,6 +32,8 @@ impl TableEffect {
     pub const KEYS: TableEffect = TableEffect(8);
     /// The statement may also remove a foreign key that the link has never seen.
     pub const LOST_KEYS: TableEffect = TableEffect(16 | TableEffect::KEYS.0);
+    /// The statement drops a constraint of the table, which may be a foreign key.
+    pub const DROPS_CONSTRAINT: TableEffect = TableEffect(32);
 
     const NONE: TableEffect = TableEffect(0);
     const WRITE: TableEffect = TableEffect(TableEffect::ROWS.0 | TableEffect::CASCADES.0);
@@ -287,7 +289,7 @@ fn effect_of_clause(clause: &[SqlToken]) -> Option<TableEffect> {
         ["add", "constraint" | "foreign" | "check", ..] if !has("primary") && !has("json_valid") => {
             TableEffect::COLUMNS | keys
         }
-        ["drop", "foreign" | "constraint" | "check", ..] => TableEffect::COLUMNS | TableEffect::LOST_KEYS,
+        ["drop", "foreign" | "constraint" | "check", ..] => TableEffect::COLUMNS | TableEffect::DROPS_CONSTRAINT,
         // The comparison of the definitions finds a new column.
         ["add", ..] if !["primary", "json_valid", "versioning", "partition"].into_iter().any(has) => {
             TableEffect::COLUMNS | keys

@@ -222,7 +222,7 @@ fn only_some_statements_change_rows_or_foreign_keys() {
         ),
         ("ALTER TABLE t ADD CONSTRAINT c FOREIGN KEY (p) REFERENCES u (id)", ""),
         ("ALTER TABLE t ADD FOREIGN KEY (p) REFERENCES u (id) ON DELETE SET NULL", "keys"),
-        ("ALTER TABLE t DROP FOREIGN KEY c", "keys"),
+        ("ALTER TABLE t DROP FOREIGN KEY c", "constraint"),
         ("ALTER IGNORE TABLE t ADD UNIQUE (v)", "rows"),
         ("ALTER TABLE t ADD INDEX (v), DROP w", "column"),
         ("ALTER TABLE t ADD COLUMN w INT NOT NULL DEFAULT 1 AFTER id, ADD x ENUM('a')", ""),
@@ -239,7 +239,12 @@ fn only_some_statements_change_rows_or_foreign_keys() {
     ] {
         let targets = targets(text, 0, "shop");
         let effect = targets.effect_on(&table_name("shop", "t"));
-        let parts = [(TableEffect::ROWS, "rows"), (TableEffect::CASCADES, "cascades"), (TableEffect::KEYS, "keys")];
+        let parts = [
+            (TableEffect::ROWS, "rows"),
+            (TableEffect::CASCADES, "cascades"),
+            (TableEffect::KEYS, "keys"),
+            (TableEffect::DROPS_CONSTRAINT, "constraint"),
+        ];
         let mut found: Vec<&str> = parts.iter().filter(|(part, _)| effect.has(*part)).map(|(_, name)| *name).collect();
         found.extend(targets.columns.iter().map(|_| "column"));
         assert_eq!(found.join(" "), expected, "{text}");

@@ -64,6 +64,11 @@ impl Transactions {
         self.open.is_some()
     }
 
+    /// The span of the open transaction.
+    pub fn span(&self) -> Result<&Span, BinlogFault> {
+        Ok(&self.open.as_ref().ok_or(BinlogFault::NoGtid)?.span)
+    }
+
     /// Whether the open transaction ends with its first statement.
     pub fn is_single(&self) -> bool {
         self.open.as_ref().is_some_and(|open| open.is_single)

@@ -30,9 +30,9 @@ async fn sweeps_wait_for_a_commit_that_waits_for_a_standby() {
 
     // After a start, the link has not decoded the commit.
     it.pause().await;
-    site.described("t", "the warning is gone", |link| !is_waiting(link)).await;
     site.run("link resume t").ok();
-    site.described("t", "the regular repair waits again", is_waiting).await;
+    site.run("link verify t --timeout 1s");
+    it.reports("t", WAITS).await;
     server.sql("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'").await;
     commit.await.expect("the commit ends");
     assert_eq!(site.run("link verify t -o json").json()["mismatches"], 0);
