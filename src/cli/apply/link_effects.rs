@@ -1,11 +1,12 @@
 //! Finds what a new definition of a link does to other links, to views, and to the readers of its tables.
 //!
-//! A derived file has the same name for its link whatever it was derived from. So it can take tables and columns from
-//! views that it does not mention.
+//! A derived file has the same name for its link whatever it was derived from. So it can take tables from views
+//! that it does not mention.
 
 use std::collections::BTreeMap;
 
 use trivet_base::types::{Edition, Link};
+use trivet_client::Admin;
 use trivet_projection::Definition;
 use trivet_wire::proto::v1::ObjectKind;
 
@@ -78,10 +79,10 @@ pub fn losses(plan: &ApplyPlan<'_>, old: &Link, new: &Link) -> Vec<String> {
     }
 
     for view in remaining_views(plan) {
-        let lost = lost_by_view(&view, &freed, old, new);
+        let lost: Vec<&str> = view.source_tables().into_iter().filter(|table| freed.contains(table)).collect();
         if !lost.is_empty() {
             losses.push(format!(
-                "the view {} loses {}, unless you derive the file from that view too",
+                "the view {} loses the changes of {}, unless you derive the file from that view too",
                 view.name,
                 lost.join(", ")
             ));
@@ -98,19 +99,40 @@ fn remaining_views(plan: &ApplyPlan<'_>) -> Vec<Definition> {
     kept.filter_map(ServingView::from_object).map(|view| view.definition).chain(declared).collect()
 }
 
-/// The tables and the named columns of a view that only the old definition copies.
-fn lost_by_view(view: &Definition, freed: &[&str], old: &Link, new: &Link) -> Vec<String> {
-    let mut lost = Vec::new();
-    for used in view.table_fields(Edition::NEWEST).unwrap_or_default() {
-        let table = &used.table;
-        if freed.contains(&table.as_str()) {
-            lost.push(format!("the changes of {table}"));
-        } else if old.table_names().any(|fed| fed == table) {
-            let is_lost = |column: &&String| !omits(old, table, column) && omits(new, table, column);
-            lost.extend(used.named.iter().filter(is_lost).map(|column| format!("{table}.{column}")));
+/// Refuses to wait for a table that may itself wait for a view: the view's replacement would come only after that table.
+pub async fn refuse_waits_for_old_views(plan: &mut ApplyPlan<'_>, admin: &Admin) -> Ended<()> {
+    let stored = stored(plan)?;
+    let mut losers = Vec::new();
+    for place in plan.file.views.keys() {
+        let Some(view) = plan.object(ObjectKind::View, place.get_ref()).and_then(ServingView::from_object) else {
+            continue;
+        };
+        for (name, new) in &plan.file.links {
+            let Some((old, _)) = stored.get(name.get_ref()) else { continue };
+            let used = view.definition.table_fields(Edition::NEWEST).unwrap_or_default();
+            let is_lost = |table: &str, column: &str| !omits(old, table, column) && omits(new, table, column);
+            let losing = used.into_iter().filter(|it| it.named.iter().any(|column| is_lost(&it.table, column)));
+            losers.extend(losing.map(|used| (place, used.table)));
         }
     }
-    lost
+    if losers.is_empty() {
+        return Ok(());
+    }
+
+    let copies = Vec::from_iter(admin.links().await?.into_iter().flat_map(|report| report.status.copies));
+    for (view, table) in losers {
+        if let Some(error) = copies.iter().find(|copy| copy.table == table).and_then(|copy| copy.error.as_ref()) {
+            let advice =
+                format!("If the column is gone for good, run `trivet view drop {view}`, and apply the file again");
+            plan.refuse(
+                view,
+                format!(
+                    "the present view {view} uses a column that the file omits, and {table} waits: {error}. {advice}"
+                ),
+            );
+        }
+    }
+    Ok(())
 }
 
 /// Whether the `include` of a table keeps a column out. The link adds `_from` and `_also` itself.

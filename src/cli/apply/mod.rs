@@ -89,7 +89,7 @@ pub struct Args {
     /// Also turn existing rules on or off as the file says, remove shares and ends that it omits, and prune switches that are off
     #[arg(long)]
     switches: bool,
-    /// Confirm the steps that drop an object, empty a view, shorten a history or a time to live, remove voters, or take keys, tables or used columns from a link
+    /// Confirm the steps that drop an object, empty a view, shorten a history or a time to live, remove voters, or take keys or tables from a link
     #[arg(long)]
     yes: bool,
     #[command(flatten)]
@@ -232,6 +232,7 @@ async fn make_plan<'a>(
     tables::tables(&mut plan)?;
     tables::warn_of_zones(&mut plan, &admin).await?;
     if options.waits {
+        link_effects::refuse_waits_for_old_views(&mut plan, &admin).await?;
         links::creations(&mut plan)?;
     }
     tables::views(&mut plan, client).await?;

@@ -1,7 +1,6 @@
 //! The state that the activities of a started link share.
 
 use std::collections::BTreeSet;
-use std::convert::Infallible;
 use std::sync::{Arc, Once};
 use std::time::Duration;
 
@@ -150,13 +149,19 @@ impl<'a> StartedLink<'a> {
         if has_changed { saver.save().await } else { Ok(()) }
     }
 
-    /// Gives the tables each change of their views.
-    pub async fn keep_watching_views(&self) -> Result<Infallible, Failure> {
+    /// Gives the tables each change of their views. Returns when the link must start again with fewer columns.
+    pub async fn watch_views(&self) {
         loop {
             sleep(VIEWS_EVERY).await;
             // The feeds report a failure of the cluster, and the known views stay valid meanwhile.
             if let Err(error) = self.refresh_views().await {
                 tracing::debug!(link = self.context.name, error = error.message, "the link cannot list its views");
+            }
+
+            for feeder in &self.feeders {
+                if feeder.writer.lock().await.keeps_unused_column() {
+                    return;
+                }
             }
         }
     }

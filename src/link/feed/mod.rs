@@ -101,17 +101,20 @@ pub async fn run(
     saver: &Saver,
     requests: LinkRequests,
 ) -> Result<Infallible, Failure> {
-    let (link, logs) = start::start(client, sources, context, saver, requests).await?;
+    loop {
+        let (link, logs) = start::start(client, sources, context, saver, requests).await?;
 
-    // With over 30 futures, `try_join_all` reports a failure only after the earlier futures have ended, and no sweep ends.
-    let mut sweeps: FuturesUnordered<_> =
-        link.feeders.iter().map(|feeder| sweep::keep_sweeping(&link, feeder)).collect();
-    tokio::select! {
-        biased;
-        failed = marks::keep_marking(&link) => failed,
-        Some(failed) = sweeps.next(), if link.servers.have_tables() => failed,
-        failed = link.keep_watching_views(), if link.servers.have_tables() => failed,
-        failed = stream::keep_following(&link, logs) => failed,
+        // With over 30 futures, `try_join_all` reports a failure only after the earlier futures have ended, and no sweep
+        // ends.
+        let mut sweeps: FuturesUnordered<_> =
+            link.feeders.iter().map(|feeder| sweep::keep_sweeping(&link, feeder)).collect();
+        tokio::select! {
+            biased;
+            failed = marks::keep_marking(&link) => return failed,
+            Some(failed) = sweeps.next(), if link.servers.have_tables() => return failed,
+            () = link.watch_views(), if link.servers.have_tables() => {}
+            failed = stream::keep_following(&link, logs) => return failed,
+        }
     }
 }
 

@@ -71,15 +71,23 @@ pub async fn start<'a>(
     saver: &'a Saver,
     requests: LinkRequests,
 ) -> Result<(StartedLink<'a>, Vec<Box<dyn Log>>), Failure> {
-    let scopes = Scope::all(context);
+    let mut views = LinkedViews::default();
+    if context.link.from.tables.is_some() || !context.link.tables.is_empty() {
+        views.refresh(client, &context.name).await?;
+    }
+
+    let mut widened = context.clone();
+    let kept_columns =
+        Vec::from_iter(restored_scopes(context, saver)[0].parts.iter().map(|part| views.kept_columns(part)));
+    for (part, kept) in context.link.parts().iter().zip(&kept_columns) {
+        widened.link.tables.get_mut(part.table()).into_iter().for_each(|entry| entry.include.extend(kept.clone()));
+    }
+    let scopes = restored_scopes(&widened, saver);
+
     let mut claims = Vec::new();
     for part in scopes[0].parts.iter() {
-        let saved = saver.progress.lock().fed.saved(part.link.table());
-        claims.push(claim(client, Context { link: part.link.clone(), ..context.clone() }, saved.is_some(), requests));
-
-        let SavedTable { exclusions, columns } = saved.unwrap_or_default();
-        *part.exclusions.lock() = exclusions;
-        *part.columns.lock() = columns;
+        let is_member = saver.progress.lock().fed.saved(part.link.table()).is_some();
+        claims.push(claim(client, Context { link: part.link.clone(), ..context.clone() }, is_member, requests));
     }
     let mut claimed = try_join_all(claims).await?;
 
@@ -100,11 +108,6 @@ pub async fn start<'a>(
         if table.resumed.is_none() {
             table.plan = new_plan(table, sources, schemas, requests).await?;
         }
-    }
-
-    let mut views = LinkedViews::default();
-    if servers.have_tables() {
-        views.refresh(client, &context.name).await?;
     }
 
     // One log serves all tables, so it opens at the oldest position of any range.
@@ -129,6 +132,7 @@ pub async fn start<'a>(
         let mut writer = open_writer(table, sources, schemas, &joining, saver, requests);
         writer.written = written;
         writer.views = views.of_table(writer.table.name());
+        writer.keep_columns(kept_columns[writer.sources.index].clone());
         writer.note_first_schemas();
         writers.push(writer);
     }
@@ -141,6 +145,17 @@ pub async fn start<'a>(
         writer.remove_excluded_fields().await?;
     }
     Ok((StartedLink::new(client, context, writers, views), logs))
+}
+
+/// The scopes of a link, with what earlier starts have saved about its columns.
+fn restored_scopes(context: &Context, saver: &Saver) -> Vec<Scope> {
+    let scopes = Scope::all(context);
+    for part in scopes[0].parts.iter() {
+        let SavedTable { exclusions, columns } = saver.progress.lock().fed.saved(part.link.table()).unwrap_or_default();
+        *part.exclusions.lock() = exclusions;
+        *part.columns.lock() = columns;
+    }
+    scopes
 }
 
 /// Claims a table. `is_member` says that the link has fed the table until now. Otherwise its stored plan is outdated.

@@ -2,6 +2,9 @@
 //!
 //! If a migration renames or drops such a column, the next copy would empty the view, or fill it with nulls. So the table
 //! waits with its present rows, until the column is back or no view uses it.
+//!
+//! For the same reason, a column that leaves `include` stays in the documents while a view uses it. So a definition and
+//! its views can change in any order, and the old form of a changed view serves until the new one is built.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,6 +13,7 @@ use trivet_client::Client;
 use trivet_wire::proto::v1::LinkedView;
 
 use super::writer::FeedWriter;
+use crate::source::{KnownLayout, LinkPart};
 
 /// The views that read the tables of a link.
 #[derive(Default)]
@@ -42,6 +46,20 @@ impl LinkedViews {
         Ok(has_changed)
     }
 
+    /// The columns that the documents of a part have and a view uses, although `include` no longer lists them.
+    pub fn kept_columns(&self, part: &LinkPart) -> Vec<String> {
+        let known = part.columns.lock();
+        let key = part.link.to.key.as_deref().unwrap_or_default();
+        let is_unlisted =
+            |field: &String| !part.included.is_empty() && part.omits(field) && !key.contains(&format!("{{{field}}}"));
+        let is_copied = |field: &String| {
+            known.viewed.contains(field) || known.layout.iter().flat_map(KnownLayout::names).any(|name| name == field)
+        };
+
+        let used = self.of_table(part.link.table()).fields;
+        used.into_keys().filter(|field| is_unlisted(field) && is_copied(field)).collect()
+    }
+
     /// How the views use a table.
     pub fn of_table(&self, table: &str) -> TableViews {
         let mut found = TableViews::default();
@@ -57,6 +75,21 @@ impl LinkedViews {
 }
 
 impl FeedWriter<'_> {
+    /// Notes and reports the columns that the table gets only for its views.
+    pub fn keep_columns(&mut self, columns: Vec<String>) {
+        let table = self.table.name();
+        let warning = |column: &String| {
+            format!("`include` of {table} lacks the column '{column}', but the link copies it while a view uses it")
+        };
+        self.context.notes.set(&format!("kept columns {table}"), columns.iter().map(warning).collect());
+        self.kept_columns = columns;
+    }
+
+    /// Whether no view uses one of these columns any more.
+    pub fn keeps_unused_column(&self) -> bool {
+        self.kept_columns.iter().any(|column| !self.views.fields.contains_key(column))
+    }
+
     /// Why the table must wait, if a source table lacks a column that a view has used. `former` has the fields of the
     /// documents so far. An operator who excludes a column wants it gone.
     pub fn check_viewed_columns(&self, former: &BTreeSet<String>) -> Option<String> {
@@ -74,16 +107,12 @@ impl FeedWriter<'_> {
             };
 
             let source = self.origins.name(table)?;
-            Some(if part.omits(column) {
-                format!("`include` lacks the column '{column}' of {source}, which {view} uses: add it, or change the view")
-            } else {
-                format!(
-                    "{source} has lost the column '{column}', which {view} uses, so the table and its views keep their \
-                     rows: restore the column, or drop the view, run `trivet link wait {}`, and create the view with the \
-                     present columns",
-                    self.context.name
-                )
-            })
+            Some(format!(
+                "{source} has lost the column '{column}', which {view} uses, so the table and its views keep their \
+                 rows: restore the column, or drop the view, run `trivet link wait {}`, and create the view with the \
+                 present columns",
+                self.context.name
+            ))
         })
     }
 

@@ -72,6 +72,8 @@ pub struct FeedWriter<'a> {
     pub removed_parents: RemovedParents,
     /// How the views use the table.
     pub views: TableViews,
+    /// The columns that the table gets only because a view uses them.
+    pub kept_columns: Vec<String>,
     /// Why the source tables do not fit the definition or the views, with the next step.
     pub misfit: Option<String>,
     /// Why the last read of a source table has failed, while the link repeats it.
@@ -121,6 +123,7 @@ impl<'a> FeedWriter<'a> {
             child_index: ChildIndex::default(),
             removed_parents: RemovedParents::default(),
             views: TableViews::default(),
+            kept_columns: Vec::new(),
             misfit: None,
             delay: None,
             inquiry: None,

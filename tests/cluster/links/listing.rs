@@ -181,9 +181,36 @@ async fn a_file_from_a_view_serves_after_one_apply_and_its_fetch_finds_a_child_b
 
     // A file for other tables replaces the same link.
     derive(&site, "--tables users");
-    site.fails("apply shop.toml", 2, "the view mine loses the changes of orders");
-    site.write("shop.toml", &file.replacen(", \"title\"]", "]", 1));
-    site.fails("apply shop.toml", 2, "the view mine loses products.title");
+    site.fails("apply shop.toml", 2, "the view mine loses the changes of");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn a_derived_view_gives_up_a_column_and_follows_a_rename() {
+    let Some((server, site)) = shop(Engine::Postgres, &[]).await else { return };
+    site.write("noted.toml", &MINE.replace("['items']", "['items', 'note']"));
+    derive(&site, "noted.toml");
+    site.run("apply shop.toml --wait 60s").ok();
+
+    derive(&site, "mine.toml");
+    site.run("apply shop.toml --wait 60s").ok();
+    assert_eq!(whole_orders(&site), 2);
+    eventually("the column leaves the table", || async {
+        let order = site.run("get orders 1").ok();
+        if order.contains("note") { Err(order) } else { Ok(()) }
+    })
+    .await;
+
+    server.sql("ALTER TABLE orders RENAME user_id TO buyer_id").await;
+    site.described("db-shop", "the table waits", |link| link["copies"].to_string().contains("has lost")).await;
+    site.write("mine.toml", &MINE.replace("user_id", "buyer_id"));
+    derive(&site, "mine.toml");
+    site.fails("apply shop.toml --wait 60s", 1, "run `trivet view drop mine`");
+    assert_eq!(whole_orders(&site), 2);
+
+    site.run("view drop mine").ok();
+    site.run("apply shop.toml --wait 60s").ok();
+    assert_eq!(whole_orders(&site), 2);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -17,6 +17,20 @@ fn migrations_of_other_columns(case: Case<'_>) -> [&'static str; 4] {
     ]
 }
 
+/// Django drops a foreign key around each change of its column.
+fn migrations_of_constraints(case: Case<'_>) -> [&'static str; 6] {
+    let drop_key = case
+        .choose("ALTER TABLE @_items DROP FOREIGN KEY @_of_order", "ALTER TABLE @_items DROP CONSTRAINT @_of_order");
+    [
+        "ALTER TABLE @_items ADD CONSTRAINT @_of_order FOREIGN KEY (order_id) REFERENCES @_orders (id)",
+        drop_key,
+        "ALTER TABLE @_items ADD CONSTRAINT @_of_order FOREIGN KEY (order_id) REFERENCES @_orders (id) ON DELETE CASCADE",
+        drop_key,
+        "ALTER TABLE @_items ADD CONSTRAINT @_positive CHECK (quantity > 0)",
+        "ALTER TABLE @_items DROP CONSTRAINT @_positive",
+    ]
+}
+
 /// The copies of all tables, and the updates and reads of the items.
 fn work(case: Case<'_>) -> ([usize; 3], usize, usize) {
     let reads = case.reads_of_items();
@@ -27,7 +41,8 @@ fn work(case: Case<'_>) -> ([usize; 3], usize, usize) {
 pub async fn other_columns_cause_no_read(case: Case<'_>) {
     case.assert_equal_with(LISTED).await;
     let before = work(case);
-    for (id, migration) in (3..).zip(migrations_of_other_columns(case)) {
+    let migrations = migrations_of_other_columns(case).into_iter().chain(migrations_of_constraints(case));
+    for (id, migration) in (3..).zip(migrations) {
         case.sql(migration).await;
         case.sql(&order(id)).await;
         case.assert_equal_with(LISTED).await;
@@ -65,6 +80,22 @@ pub async fn the_list_changes_without_a_copy(case: Case<'_>) {
     case.run_with_file("link alter", &case.definition_with(LISTED)).ok();
     case.sql(&order(4)).await;
     case.assert_equal_with(LISTED).await;
+    assert_eq!(case.copies(), copies);
+}
+
+pub async fn a_removed_column_stays_while_a_view_uses_it(case: Case<'_>) {
+    let shorter = ["order_id", "quantity"];
+    let copies = case.copies();
+    case.run_with_file("link alter", &case.definition_with(&shorter)).ok();
+    let has_warning = |link: &Value| link["warnings"].to_string().contains("while a view uses it");
+    case.described("the link keeps the column", has_warning).await;
+    case.sql(&order(3)).await;
+    case.assert_equal_with(LISTED).await;
+
+    case.run("view drop @_pages").ok();
+    case.described("the link gives up the column", |link| !has_warning(link)).await;
+    case.wait();
+    case.assert_table("items", &shorter).await;
     assert_eq!(case.copies(), copies);
 }
 

@@ -45,12 +45,13 @@ macro_rules! on_each_engine {
 
 on_each_engine!(a_link_copies_only_its_listed_columns);
 async fn a_link_copies_only_its_listed_columns(engine: Engine) {
-    let names = ["others", "paused", "altered", "absent"];
+    let names = ["others", "paused", "altered", "absent", "removed"];
     let Some(it) = Deployment::start(engine, Setup::ListedColumns, &names).await else { return };
     together([
         listed_columns::other_columns_cause_no_read(it.case("others")).boxed(),
         listed_columns::other_columns_cause_no_read_after_a_pause(it.case("paused")).boxed(),
         listed_columns::the_list_changes_without_a_copy(it.case("altered")).boxed(),
+        listed_columns::a_removed_column_stays_while_a_view_uses_it(it.case("removed")).boxed(),
         listed_columns::an_absent_column_gives_a_warning_until_it_is_added(it.case("absent")).boxed(),
     ]);
 }
