@@ -98,7 +98,7 @@ impl FeedWriter<'_> {
                 self.doubts.ahead_of_cursor.insert(server);
             }
             EventKind::Descended(key) => self.note_descent(server, key, span),
-            EventKind::Redefined { has_other_fields, .. } => self.position.plan.needs_update |= *has_other_fields,
+            EventKind::Reshaped(_) => self.position.plan.needs_update = true,
             _ if span.start < span.end => _ = self.doubts.ahead_of_cursor.remove(&server),
             _ => {}
         }
@@ -142,7 +142,7 @@ impl FeedWriter<'_> {
                 tables.iter().for_each(|table| self.position.plan.make_stale(first + table, CopyCause::Statement));
             }
             EventKind::Emptied | EventKind::Passed => {}
-            EventKind::Cascaded { .. } | EventKind::Descended(_) | EventKind::Redefined { .. } => {}
+            EventKind::Cascaded { .. } | EventKind::Descended(_) | EventKind::Reshaped(_) => {}
         }
 
         self.position.cursors[server].add(span);

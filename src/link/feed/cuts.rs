@@ -5,8 +5,12 @@
 //!
 //! A table that is being copied, or whose rows are in doubt, keeps its last cut while the others advance. A view reads
 //! the oldest cut of its tables. So when such a table continues, that oldest cut must not be one that the table has missed.
+//!
+//! If a log omits DDL, a snapshot can have rows from after a migration that the link has not noticed. So the link reads the
+//! schemas between the snapshot and its use.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
@@ -16,6 +20,7 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::Timestamp;
 
 use super::feeder::Feeder;
+use super::servers::Schemas;
 use super::writer::FeedWriter;
 use crate::context::Failure;
 use crate::source::Cursor;
@@ -30,13 +35,15 @@ const IDLE_CUT_EVERY: Duration = Duration::from_secs(30);
 pub struct CutSchedule {
     last_cut: Option<Instant>,
     doubted_since: Option<Instant>,
+    /// The number of cuts that the tables have got.
+    given: u64,
 }
 
 /// Takes the cuts of one link.
 #[derive(Default)]
 pub struct Cutter {
     is_active: AtomicBool,
-    /// Locked during a cut, and while the tables apply events. Lock it before a writer.
+    /// Locked during a snapshot, and while the tables apply events. Lock it before a writer.
     schedule: Mutex<CutSchedule>,
 }
 
@@ -56,25 +63,42 @@ impl Cutter {
         self.schedule.lock().await
     }
 
-    /// Takes a cut if the tables have changed, and have the same whole transactions.
-    pub async fn cut_if_due(&self, feeders: &[Feeder<'_>]) -> Result<(), Failure> {
+    /// Takes a snapshot if the tables have changed, and have the same whole transactions. `None` if the cut must wait.
+    pub async fn prepare(&self, feeders: &[Feeder<'_>]) -> Result<Option<PreparedCut>, Failure> {
         let mut schedule = self.schedule.lock().await;
-        let (survey, feeders) = TableSurvey::collect(feeders).await;
-        let Some(first) = feeders.first() else { return Ok(()) };
-        let now = first.context.clock.now();
+        let survey = TableSurvey::collect(feeders).await;
+        if survey.tables.is_empty() {
+            return Ok(None);
+        }
 
+        let now = feeders[0].context.clock.now();
         let version = match schedule.decide(&survey, now) {
-            CutDecision::Wait => return Ok(()),
+            CutDecision::Wait => return Ok(None),
             CutDecision::Keep => None,
             CutDecision::Take => {
                 let names: Vec<&str> = survey.tables.iter().map(|table| table.name.as_str()).collect();
                 schedule.last_cut = Some(now);
-                Some(first.client.snapshot(&names).await?)
+                Some(feeders[0].client.snapshot(&names).await?)
             }
         };
+        Ok(Some(PreparedCut { survey, version, given: schedule.given }))
+    }
 
-        for (feeder, table) in feeders.iter().zip(&survey.tables) {
-            let writer = &mut *feeder.writer.lock().await;
+    /// Gives the tables a prepared cut, unless they have got another cut or another schema since.
+    pub async fn give(&self, PreparedCut { survey, version, given }: PreparedCut, feeders: &[Feeder<'_>]) {
+        let mut schedule = self.schedule.lock().await;
+        if schedule.given != given {
+            return;
+        }
+        for table in &survey.tables {
+            if !Arc::ptr_eq(&feeders[table.feeder].writer.lock().await.schemas, &table.schemas) {
+                return;
+            }
+        }
+
+        schedule.given += 1;
+        for table in &survey.tables {
+            let writer = &mut *feeders[table.feeder].writer.lock().await;
             let Some(cut) = &mut writer.ranges.cut else { continue };
             if let Some(version) = version {
                 let plan = &mut writer.position.plan;
@@ -87,8 +111,16 @@ impl Cutter {
             }
             cut.renewals += u64::from(table.is_whole && cut.batches.is_some());
         }
-        Ok(())
     }
+}
+
+/// A cut that no table has yet.
+pub struct PreparedCut {
+    survey: TableSurvey,
+    /// The timestamp of its snapshot. `None` if the last cut has all changes.
+    version: Option<Timestamp>,
+    /// The [`CutSchedule::given`] at that snapshot.
+    given: u64,
 }
 
 /// What to do about the cut now.
@@ -131,6 +163,9 @@ struct TableSurvey {
 #[derive(Default)]
 struct SurveyedTable {
     name: String,
+    /// The index of its feeder.
+    feeder: usize,
+    schemas: Arc<Schemas>,
     /// The tables that views read together with it.
     partners: BTreeSet<String>,
     /// The number of its batches with rows.
@@ -144,11 +179,9 @@ struct SurveyedTable {
 }
 
 impl TableSurvey {
-    /// The survey, and the feeder of each of its tables.
-    async fn collect<'a, 'link>(all: &'a [Feeder<'link>]) -> (TableSurvey, Vec<&'a Feeder<'link>>) {
+    async fn collect(feeders: &[Feeder<'_>]) -> TableSurvey {
         let mut survey = TableSurvey::default();
-        let mut feeders = Vec::new();
-        for feeder in all {
+        for feeder in feeders {
             let mut writer = feeder.writer.lock().await;
             let Some(cut) = writer.ranges.cut else { continue };
             let table = SurveyedTable::of(&mut writer);
@@ -160,9 +193,8 @@ impl TableSurvey {
             survey.has_changed |= cut.batches != table.is_whole.then_some(table.batches);
             survey.has_doubts |= position.plan.is_complete() && !position.plan.doubted.is_empty();
             survey.tables.push(table);
-            feeders.push(feeder);
         }
-        (survey, feeders)
+        survey
     }
 
     /// Whether a table gets a new cut. Its views then read the cuts of its partners, so it must have been whole at these.
@@ -185,6 +217,8 @@ impl SurveyedTable {
         let keeps_up = cut.first_doubts.is_none_or(|first| doubts.have_resolved(first) && !doubts.cover_a_table());
         SurveyedTable {
             name: writer.table.name().to_owned(),
+            feeder: writer.sources.index,
+            schemas: writer.schemas.clone(),
             partners: writer.views.partners.clone(),
             batches: writer.ranges.batches,
             is_whole: writer.is_whole() && keeps_up,

@@ -126,9 +126,7 @@ impl<'a> StartedLink<'a> {
     async fn follow_migration(&self, by_part: &[Vec<(usize, Event)>]) -> bool {
         let is_migration = |(_, event): &(usize, Event)| match &event.kind {
             EventKind::Altered(tables) => !tables.is_empty(),
-            // DDL that keeps the columns can still change their values. No cut may mix those with later rows.
-            EventKind::Redefined { has_other_fields, .. } => *has_other_fields || self.cutter.is_active(),
-            _ => false,
+            kind => matches!(kind, EventKind::Reshaped(_)),
         };
         for (feeder, events) in self.feeders.iter().zip(by_part) {
             if events.iter().any(is_migration) {

@@ -16,6 +16,7 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, sleep_until};
 use trivet_base::types::Timestamp;
 
+use super::cuts::PreparedCut;
 use super::feeder::{Feeder, StartedLink};
 use super::ranges::{TableCut, Versions};
 use super::writer::FeedWriter;
@@ -40,8 +41,8 @@ struct PendingMark {
     versions: Versions,
     requested_at: Instant,
     ends: Arc<[Cursor]>,
-    /// The version of the feeds before the last read of the schemas. `link wait` also covers changes of columns.
-    described: Timestamp,
+    /// The newest of its versions.
+    newest: Timestamp,
     /// The number of doubts that must be resolved before this mark holds. `None` until the ends are applied.
     doubts: Option<u64>,
     /// The number of batches that have all changes of this mark. `None` until it holds.
@@ -54,6 +55,9 @@ struct PendingMark {
 #[derive(Default)]
 struct TableMarks {
     waiting: VecDeque<PendingMark>,
+    /// The version of its last feeds.
+    fed: Timestamp,
+    /// The version of its feeds before the last read of the schemas. `link wait` also covers changes of columns.
     described: Timestamp,
     /// The start of the running comparison of tables with unlogged changes.
     comparing_since: Option<Instant>,
@@ -112,39 +116,42 @@ pub async fn keep_marking(link: &StartedLink<'_>) -> Result<Infallible, Failure>
     let pause_factor = if are_schemas_logged { DESCRIBE_PAUSE_FACTOR } else { UNLOGGED_PAUSE_FACTOR };
     loop {
         let next = clock.now() + MARK_EVERY;
-        if !planted::is(Bug::MarkBeforeCut) {
-            cut_for_marks(link, &mut tables).await?;
+        let reads_schemas = clock.now() >= describe_at;
+        let may_cut = (reads_schemas || are_schemas_logged) && !planted::is(Bug::MarkBeforeCut);
+        let cut = if may_cut { prepare_cut(link, &mut tables).await? } else { None };
+
+        if reads_schemas {
+            let before = clock.now();
+            link.refresh_schemas().await?;
+            link.save_columns().await?;
+            describe_at = clock.now() + DESCRIBE_PAUSE_MAX.min((clock.now() - before) * pause_factor);
+            tables.iter_mut().for_each(|marks| marks.described = marks.fed);
+        }
+        if let Some(cut) = cut {
+            link.cutter.give(cut, &link.feeders).await;
         }
 
-        let calls = link.feeders.iter().zip(&mut tables).map(|(feeder, marks)| send(link, feeder, &mut marks.waiting));
+        let calls = link.feeders.iter().zip(&mut tables).map(|(feeder, marks)| send(link, feeder, marks));
         let sent = try_join_all(calls.collect::<Vec<_>>()).await?;
         confirm(link, &sent);
         link.cutter.set_active(sent.iter().any(|sent| sent.gets_cuts));
-        if planted::is(Bug::MarkBeforeCut) {
-            cut_for_marks(link, &mut tables).await?;
+        if planted::is(Bug::MarkBeforeCut)
+            && let Some(cut) = prepare_cut(link, &mut tables).await?
+        {
+            link.cutter.give(cut, &link.feeders).await;
         }
 
         // Ask for the ends only after the feeds, so that the ends cover all changes before these feeds.
         let requested_at = clock.now();
         let ends: Arc<[Cursor]> = link.servers.ends(|_| true).await?.into();
 
-        let before = clock.now();
-        if before >= describe_at {
-            link.refresh_schemas().await?;
-            link.save_columns().await?;
-            describe_at = clock.now() + DESCRIBE_PAUSE_MAX.min((clock.now() - before) * pause_factor);
-            tables.iter_mut().zip(&sent).for_each(|(marks, sent)| marks.described = sent.newest);
-        } else if !are_schemas_logged {
-            sleep_until(next).await;
-            continue;
-        }
-
-        for ((marks, feeder), SentFeeds { versions, .. }) in tables.iter_mut().zip(&link.feeders).zip(sent) {
+        for ((marks, feeder), SentFeeds { versions, newest, .. }) in tables.iter_mut().zip(&link.feeders).zip(sent) {
+            marks.fed = newest;
             if !marks.admit_mark(feeder).await {
                 continue;
             }
 
-            let TableMarks { waiting, described, .. } = marks;
+            let waiting = &mut marks.waiting;
             if waiting.len() == WAITING_MAX {
                 *waiting = waiting.drain(..).step_by(2).collect();
             }
@@ -152,7 +159,7 @@ pub async fn keep_marking(link: &StartedLink<'_>) -> Result<Infallible, Failure>
                 versions,
                 requested_at,
                 ends: ends.clone(),
-                described: *described,
+                newest,
                 doubts: None,
                 batches: None,
                 renewals: 0,
@@ -170,15 +177,15 @@ fn confirm(link: &StartedLink<'_>, sent: &[SentFeeds]) {
     }
 }
 
-/// Takes a cut for the marks that hold, so that both travel in the same feeds.
-async fn cut_for_marks(link: &StartedLink<'_>, tables: &mut [TableMarks]) -> Result<(), Failure> {
+/// Prepares a cut for the marks that hold, so that both travel in the same feeds.
+async fn prepare_cut(link: &StartedLink<'_>, tables: &mut [TableMarks]) -> Result<Option<PreparedCut>, Failure> {
     if !link.cutter.is_active() {
-        return Ok(());
+        return Ok(None);
     }
     for (feeder, marks) in link.feeders.iter().zip(tables) {
         note_holding(link, feeder, &*feeder.writer.lock().await, &mut marks.waiting);
     }
-    link.cutter.cut_if_due(&link.feeders).await
+    link.cutter.prepare(&link.feeders).await
 }
 
 /// Notes which marks hold. Drops them during a copy.
@@ -205,11 +212,8 @@ fn note_holding(
 }
 
 /// Feeds all ranges of a table with its cut, and with the newest marks that hold.
-async fn send(
-    link: &StartedLink<'_>,
-    feeder: &Feeder<'_>,
-    waiting: &mut VecDeque<PendingMark>,
-) -> Result<SentFeeds, Failure> {
+async fn send(link: &StartedLink<'_>, feeder: &Feeder<'_>, marks: &mut TableMarks) -> Result<SentFeeds, Failure> {
+    let TableMarks { waiting, described, .. } = marks;
     let mut writer = feeder.writer.lock().await;
     note_holding(link, feeder, &writer, waiting);
 
@@ -223,7 +227,9 @@ async fn send(
     }
 
     let is_in = |mark: &PendingMark, cut: TableCut| mark.batches <= cut.batches && mark.renewals < cut.renewals;
-    let is_due = |mark: &PendingMark| mark.batches.is_some() && cut.is_none_or(|cut| is_in(mark, cut));
+    let is_described = |mark: &PendingMark| link.servers.log_schema_changes() || mark.newest <= *described;
+    let is_due =
+        |mark: &PendingMark| mark.batches.is_some() && is_described(mark) && cut.is_none_or(|cut| is_in(mark, cut));
     let last = waiting.iter().rposition(is_due);
     let reached = last.and_then(|last| waiting.drain(..=last).next_back());
     if let Some(reached) = &reached {
@@ -233,7 +239,7 @@ async fn send(
     writer.flush_all().await?;
     writer.ranges.stored_cut = writer.position.plan.cut;
     if let Some(reached) = reached {
-        let version = Some(reached.described).filter(|_| !writer.position.plan.is_updating());
+        let version = Some(reached.newest.min(*described)).filter(|_| !writer.position.plan.is_updating());
         feeder.saver.progress.lock().note_mark(feeder.sources.index, version, reached.requested_at);
     }
 

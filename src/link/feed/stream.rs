@@ -67,7 +67,12 @@ pub async fn keep_following(link: &StartedLink<'_>, logs: Vec<Box<dyn Log>>) -> 
             let large = release(&mut unfinished, UnfinishedTransaction::is_too_large);
             if !large.is_empty() {
                 // If large transactions follow each other, this is the only moment between them.
-                link.cutter.cut_if_due(&link.feeders).await?;
+                if let Some(cut) = link.cutter.prepare(&link.feeders).await? {
+                    if !link.servers.log_schema_changes() {
+                        link.refresh_schemas().await?;
+                    }
+                    link.cutter.give(cut, &link.feeders).await;
+                }
                 link.apply(distribute(&link.servers.scopes[0], large)).await?;
                 link.note_progress();
             }
@@ -101,9 +106,7 @@ fn distribute(scope: &Scope, events: Events) -> Vec<Events> {
             let first = part.tables.start;
             let own = match &mut kind {
                 Some(
-                    EventKind::Changed { table, .. }
-                    | EventKind::Cascaded { table, .. }
-                    | EventKind::Redefined { table, .. },
+                    EventKind::Changed { table, .. } | EventKind::Cascaded { table, .. } | EventKind::Reshaped(table),
                 ) if part.tables.contains(table) => {
                     *table -= first;
                     kind.take()

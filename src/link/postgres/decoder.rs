@@ -24,8 +24,8 @@ struct RelationMapping {
     table: usize,
     /// `None` if the definition does not fit these columns, or if an excluded one may have another name in them.
     conversion: Option<Conversion>,
-    /// The event that precedes the first change after the announcement.
-    redefinition: Option<EventKind>,
+    /// Whether the documents have other fields than the description, and no event has said so yet.
+    is_reshaped: bool,
 }
 
 /// The first change of a partition in a session, or after DDL.
@@ -123,7 +123,7 @@ impl PgoutputDecoder {
         let is_absent = |name: &String| columns.iter().all(|column| column.name != *name);
         if !has_include && description.is_some_and(|description| description.excluded.iter().any(is_absent)) {
             self.doubt(*oid, table);
-            self.mappings.insert(*oid, RelationMapping { table, conversion: None, redefinition: None });
+            self.mappings.insert(*oid, RelationMapping { table, conversion: None, is_reshaped: false });
             return false;
         }
 
@@ -145,8 +145,7 @@ impl PgoutputDecoder {
             self.doubt(*oid, table);
         }
 
-        let redefinition = Some(EventKind::Redefined { table, has_other_fields: !has_same_fields && only_grows });
-        self.mappings.insert(*oid, RelationMapping { table, conversion, redefinition });
+        self.mappings.insert(*oid, RelationMapping { table, conversion, is_reshaped: !has_same_fields && only_grows });
         by_name == by_oid
     }
 
@@ -166,7 +165,7 @@ impl PgoutputDecoder {
                     && let Some(kind) = self.effect(message)
                 {
                     self.visibility.decoded(commit, xid);
-                    events.extend(self.take_redefinition(message, point));
+                    events.extend(self.take_reshaping(message, point));
                     self.emit(point, kind, events);
                 }
             }
@@ -176,10 +175,14 @@ impl PgoutputDecoder {
         Ok(())
     }
 
-    fn take_redefinition(&mut self, message: &PgoutputMessage<'_>, point: Point) -> Option<Event> {
+    /// The event that precedes the first change with other fields than the description has.
+    fn take_reshaping(&mut self, message: &PgoutputMessage<'_>, point: Point) -> Option<Event> {
         let PgoutputMessage::Change(change) = message else { return None };
-        let kind = self.mappings.get_mut(&change.oid)?.redefinition.take()?;
-        Some(Event { span: Span { start: self.passed, end: self.passed, ..self.timelines.until(point) }, kind })
+        let mapping = self.mappings.get_mut(&change.oid)?;
+        std::mem::take(&mut mapping.is_reshaped).then(|| {
+            let span = Span { start: self.passed, end: self.passed, ..self.timelines.until(point) };
+            Event { span, kind: EventKind::Reshaped(mapping.table) }
+        })
     }
 
     /// Doubts a table if the log can omit a change of the key. Each partition has its own replica identity.

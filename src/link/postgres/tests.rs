@@ -163,8 +163,6 @@ fn decode(scope: &Scope, log: &[Vec<u8>], from: Point) -> Result<Vec<Event>, Err
             message => decoder.decode(&message, &mut events)?,
         }
     }
-    // Each reading announces the tables anew.
-    events.retain(|event| !matches!(event.kind, EventKind::Redefined { .. }));
     Ok(events)
 }
 

@@ -53,13 +53,9 @@ pub enum EventKind {
     /// A cascade may have deleted parent rows in a linked table, and thereby changed their children. The span is empty,
     /// and begins the transaction. The event follows those of the cascade, and also precedes any row of the parent table.
     Descended(Arc<ParentKey>),
-    /// DDL may have changed a table before its next rows, whose values are all right. The span must be empty.
-    Redefined {
-        /// The index of the table.
-        table: usize,
-        /// Whether these rows have further or fewer columns than its schema.
-        has_other_fields: bool,
-    },
+    /// The next rows of a table have further or fewer columns than its schema, and all their values are right. The span
+    /// must be empty.
+    Reshaped(usize),
     /// Only the cursor advances, as at the end of a transaction.
     Passed,
 }
@@ -177,7 +173,7 @@ impl Event {
             EventKind::Emptied
             | EventKind::Altered(_)
             | EventKind::Descended(_)
-            | EventKind::Redefined { .. }
+            | EventKind::Reshaped(_)
             | EventKind::Passed => 0,
         }
     }

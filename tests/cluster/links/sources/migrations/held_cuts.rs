@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use serde_json::Value;
 
-use super::case::{Case, Lock, head_of, items_of};
+use super::case::{Case, Lock, head_of, items_of, order};
 use super::comparisons::{Rows, View};
 
 /// Gives the first two orders other items with the same sum.
@@ -59,6 +59,28 @@ pub async fn reloads_in_one_transaction_appear_whole(case: Case<'_>) {
         case.sql(&format!("TRUNCATE @_items; INSERT INTO @_items (id, order_id, quantity) {items}")).await;
         case.assert_equal().await;
     }
+}
+
+/// PostgreSQL's log shows neither the new values of the items nor the swap, but it shows the changes of the orders.
+pub async fn changes_without_events_tear_no_order(case: Case<'_>) {
+    for _ in 0..3 {
+        case.sql("BEGIN; ALTER TABLE @_items ALTER quantity TYPE int USING quantity * 2; UPDATE @_orders SET pieces = pieces * 2; COMMIT").await;
+        case.assert_equal().await;
+    }
+
+    let pages = case.selected(View::Pages).await;
+    case.sql(&format!(
+        "CREATE TABLE @_new (LIKE @_items INCLUDING ALL); INSERT INTO @_new SELECT * FROM @_items;
+         ALTER TABLE @_items RENAME TO @_old; ALTER TABLE @_new RENAME TO @_items; {}",
+        order(3)
+    ))
+    .await;
+    let moment = Instant::now();
+    case.fresh_documents("@_orders").await;
+    assert_only_pages_are_held(case, &pages, moment).await;
+
+    case.sql("ALTER PUBLICATION @ ADD TABLE @_items; GRANT SELECT ON @_items TO trivet").await;
+    case.assert_equal().await;
 }
 
 /// The orders have advanced beyond the cut of the items, and then stop too. No cut in between is whole.

@@ -120,11 +120,12 @@ async fn a_column_that_a_view_names_holds_its_table(engine: Engine) {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice migrations"]
 async fn rewrites_reloads_and_open_transactions_of_postgres_tear_no_order() {
-    let names = ["rewritten", "reloaded", "open"];
+    let names = ["rewritten", "reloaded", "open", "silent"];
     let Some(it) = Deployment::start(Engine::Postgres, Setup::OwnPublications, &names).await else { return };
     together([
         additions::rewrites_copy_nothing(it.case("rewritten")).boxed(),
         held_cuts::reloads_in_one_transaction_appear_whole(it.case("reloaded")).boxed(),
+        held_cuts::changes_without_events_tear_no_order(it.case("silent")).boxed(),
         held_tables::an_open_transaction_holds_up_only_its_table(it.case("open")).boxed(),
     ]);
 }
