@@ -162,7 +162,11 @@ impl ExactLimits {
             return None;
         }
 
-        let answer = self.send(node, question).await;
+        // The kept connection can be older than the node's last start. At worst, the repeat counts a call twice.
+        let answer = match self.send(node, question).await {
+            Err(error) if error.reason == Reason::NotReady => self.send(node, question).await,
+            answer => answer,
+        };
         if let Err(error) = &answer
             && self.skipped.lock().insert(node, SkipCause::after(error)).is_none()
         {
