@@ -78,6 +78,7 @@ pub struct Nemesis {
     report: Report,
     pending: Vec<(Instant, Remedy)>,
     wiped: bool,
+    is_healed: bool,
     /// The smallest and the largest error of a wall clock so far, in milliseconds, without the shifts of
     /// [`Fault::Hours`].
     pub skews_ms: (i64, i64),
@@ -88,7 +89,7 @@ impl Nemesis {
     pub fn new(plan: &Plan, random: Random, report: Report, cluster: &Cluster) -> Nemesis {
         let skews = || cluster.members.iter().map(|member| member.skew_ms);
         let skews_ms = (skews().min().unwrap_or(0), skews().max().unwrap_or(0));
-        Nemesis { plan: plan.clone(), random, report, pending: Vec::new(), wiped: false, skews_ms }
+        Nemesis { plan: plan.clone(), random, report, pending: Vec::new(), wiped: false, is_healed: false, skews_ms }
     }
 
     /// Lets this much time pass. Meanwhile it checks the invariants and makes the repairs that are due.
@@ -97,6 +98,10 @@ impl Nemesis {
         while now() < until && self.report.goes_on() {
             sleep(LOOK_EVERY.min(until - now())).await;
             watch.look(cluster);
+            if self.is_healed {
+                self.correct_contested_clocks(cluster);
+            }
+
             let due = now();
             while let Some(at) = self.pending.iter().position(|(when, _)| *when <= due) {
                 let (_, remedy) = self.pending.remove(at);
@@ -133,6 +138,7 @@ impl Nemesis {
     /// Repairs all faults.
     pub fn heal(&mut self, cluster: &mut Cluster) {
         self.report.event(format_args!("all faults are repaired"));
+        self.is_healed = true;
         for (_, remedy) in std::mem::take(&mut self.pending) {
             self.remedy(cluster, remedy);
         }
@@ -144,6 +150,22 @@ impl Nemesis {
                 cluster.boot(at);
             }
             cluster.members[at].scope().set_pace(self.plan.pace);
+        }
+    }
+
+    /// Nodes that start with different clocks write nothing until an operator corrects these clocks.
+    fn correct_contested_clocks(&mut self, cluster: &mut Cluster) {
+        let is_contested =
+            |member: &Member| member.node().is_some_and(|node| node.clock().check_uncontested().is_err());
+        if !cluster.members.iter().any(is_contested) {
+            return;
+        }
+
+        self.skews_ms = (self.skews_ms.0.min(0), self.skews_ms.1.max(0));
+        for at in 0..cluster.members.len() {
+            if cluster.members[at].skew_ms != 0 {
+                cluster.set_clock(at, 0);
+            }
         }
     }
 
