@@ -76,6 +76,7 @@ test("bad documents and another definition of a view are reported", async (t) =>
   match(warnings.splice(0).join(), /braces/);
 
   await sales.delete("s-1");
+  await until(async () => !(await remote.describeView(definition.name)).documents?.unfit.length);
   await remote.createView(JSON.stringify(definition), { existOk: true });
   equal(warnings.join(), "");
   await remote.createView({ ...definition, sources: [{ ...source, where: "doc.paid" }] }, { existOk: true });
