@@ -34,8 +34,13 @@ async fn an_owner_survives_a_recovery_that_loses_a_notice() {
 
     let local_reads = counted(&cluster, LOCAL_READS).await;
     client.table("t").put(name_in("after", 1, 2), row_of(&user)).await.expect("written");
-    assert_eq!(listed(&client, &user).await, Ok(2));
-    assert!(counted(&cluster, LOCAL_READS).await > local_reads);
+
+    // While the recovered shard gets its replicas back, a read may ask all shards.
+    eventually("a read is local", || async {
+        assert_eq!(listed(&client, &user).await, Ok(2));
+        (counted(&cluster, LOCAL_READS).await > local_reads).then_some(()).ok_or(())
+    })
+    .await;
     assert!(counted(&cluster, NOTICES).await > 0, "the permit has outlived its notice");
     cluster.trivet(&["view", "verify", "by_user"]).ok();
 }
