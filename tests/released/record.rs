@@ -82,8 +82,11 @@ pub fn still_offered(file: &str, offered: &BTreeSet<String>) {
 /// Recorded lines that this build does not offer.
 pub fn missing(recorded: &str, offered: &BTreeSet<String>) -> Vec<String> {
     assert!(recorded.lines().next().is_some(), "an empty record");
-    // A required argument `<KEY>` may become an optional one, `[KEY]`.
-    let is_offered = |line: &str| offered.contains(line) || offered.contains(&line.replace('<', "[").replace('>', "]"));
+    // A required argument `<KEY>` may become an optional one, `[KEY]`, and may take further values, `[KEY]...`.
+    let is_offered = |line: &str| {
+        let optional = line.replace('<', "[").replace('>', "]");
+        [line, &optional].into_iter().any(|form| offered.contains(form) || offered.contains(&format!("{form}...")))
+    };
     recorded.lines().filter(|line| !is_offered(line)).map(str::to_owned).collect()
 }
 
@@ -103,4 +106,10 @@ fn the_comparison_with_a_release_accepts_additions_and_reports_removals() {
 fn an_argument_may_become_optional_but_not_required() {
     let offered = BTreeSet::from(["get [KEY]".to_owned(), "put <VALUE>".to_owned()]);
     assert_eq!(missing("get <KEY>\nput [VALUE]\n", &offered), ["put [VALUE]"]);
+}
+
+#[test]
+fn an_argument_may_take_further_values_but_not_fewer() {
+    let offered = BTreeSet::from(["get [KEY]...".to_owned(), "del [KEY]".to_owned()]);
+    assert_eq!(missing("get <KEY>\ndel [KEY]...\n", &offered), ["del [KEY]..."]);
 }
