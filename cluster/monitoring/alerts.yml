@@ -280,7 +280,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A link is further behind its source than its `max_lag` allows."
+          summary: "A link is further behind its source than its `max_lag` allows, or one of its tables waits for the source."
           remedy: "Check with `trivet link describe` that the link advances. Repair the other system, or run `trivet link resume` if it is paused."
 
       - alert: TrivetLinkStopped
