@@ -49,8 +49,10 @@ impl Drop for Local {
     }
 }
 
+/// The row cache of `cluster/up`, which the new orders of the demo fill.
+const ROW_CACHE_BYTES: u64 = 64 << 20;
 /// Maximum resident memory of a node with the demo loaded.
-const RESIDENT_BYTES_MAX: u64 = 300 << 20;
+const RESIDENT_BYTES_MAX: u64 = (300 << 20) + ROW_CACHE_BYTES;
 /// Maximum CPU time of three idle nodes together, in hundredths of a core. One task that spins exceeds it. Idle nodes
 /// need about a tenth of a core, depending on the machine and its load. The test prints the measured value, and
 /// `cluster/idle` measures it too.
