@@ -76,13 +76,9 @@ pub async fn start<'a>(
         views.refresh(client, &context.name).await?;
     }
 
-    let mut widened = context.clone();
-    let kept_columns =
-        Vec::from_iter(restored_scopes(context, saver)[0].parts.iter().map(|part| views.kept_columns(part)));
-    for (part, kept) in context.link.parts().iter().zip(&kept_columns) {
-        widened.link.tables.get_mut(part.table()).into_iter().for_each(|entry| entry.include.extend(kept.clone()));
-    }
-    let scopes = restored_scopes(&widened, saver);
+    let defined = restored_scopes(context, saver);
+    let kept_columns: Vec<Vec<String>> = defined[0].parts.iter().map(|part| views.kept_columns(part)).collect();
+    let scopes = restored_scopes(&with_columns(context, &kept_columns), saver);
 
     let mut claims = Vec::new();
     for part in scopes[0].parts.iter() {
@@ -156,6 +152,17 @@ fn restored_scopes(context: &Context, saver: &Saver) -> Vec<Scope> {
         *part.columns.lock() = columns;
     }
     scopes
+}
+
+/// The same link, in which the `include` of each part also has these columns.
+fn with_columns(context: &Context, by_part: &[Vec<String>]) -> Context {
+    let mut widened = context.clone();
+    for (part, columns) in context.link.parts().iter().zip(by_part) {
+        if let Some(entry) = widened.link.tables.get_mut(part.table()) {
+            entry.include.extend_from_slice(columns);
+        }
+    }
+    widened
 }
 
 /// Claims a table. `is_member` says that the link has fed the table until now. Otherwise its stored plan is outdated.
