@@ -147,6 +147,10 @@ async fn an_owner_is_not_removed_while_a_shard_is_down() {
 
     cluster.start(3);
     cluster.healthy().await;
-    cluster.trivet(&["table", "alter", "t", "--no-owner"]).ok();
+    eventually("the catalog's leader sees node 3", || async {
+        let altered = cluster.trivet(&["table", "alter", "t", "--no-owner"]);
+        if altered.code == 0 { Ok(()) } else { Err(altered.err) }
+    })
+    .await;
     assert_eq!(listed(&client, &healthy).await, Ok(1));
 }
