@@ -68,7 +68,7 @@ impl<'a> Waiting<'a> {
     }
 }
 
-/// For a run that does not wait: warns of each new view that would follow the first copy of a table.
+/// Warns of each view that a run without `--wait` would create before a link has filled its tables.
 pub fn warn_of_early_views(plan: &mut ApplyPlan<'_>) {
     let file = plan.file;
     let is_fed = |table: &str| file.links.values().any(|it| it.is_source() && it.table_names().any(|fed| fed == table));

@@ -131,7 +131,7 @@ impl<'a, 'link> Inquiry<'a, 'link> {
             return self.scan_for_children(prefixes.into_iter().map(within).collect(), parents).await;
         }
 
-        // Only a part with one source table has an index.
+        // The index of children exists only if a single source table feeds this table, so only one entry can use it.
         let (_, references) = parents[0];
         let indexed = self.feeder.writer.lock().await.child_index.children(references);
         if let Some(keys) = indexed.filter(|_| parents.len() == 1) {

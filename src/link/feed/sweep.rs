@@ -32,7 +32,7 @@ const TURN_MAX: Duration = Duration::from_secs(5);
 /// A regular repair pauses this many times as long as it works, up to the maximum.
 const SLOW_PAUSE_FACTOR: u32 = 9;
 const SLOW_PAUSE_MAX: Duration = Duration::from_secs(2);
-/// An update pauses as long as it works, so that the logs and the views keep up.
+/// The sweep that adds new fields to documents works only half of the time, so that new changes still arrive quickly.
 const UPDATE_PAUSE_FACTOR: u32 = 1;
 /// The pause before a table repeats a read that has failed, for example because of a lock.
 const RETRY_PAUSE: Duration = Duration::from_secs(1);

@@ -25,7 +25,7 @@ pub struct LinkedViews {
 /// How the views use one table.
 #[derive(Default)]
 pub struct TableViews {
-    /// The fields that they name, each with one of these views. Its name is empty if the runner may not see it.
+    /// Maps each used field to the name of a view that uses it. The name is empty if the runner may not see that view.
     pub fields: BTreeMap<String, String>,
     /// The tables that a view with cuts reads together with this one.
     pub partners: BTreeSet<String>,

@@ -51,7 +51,7 @@ pub async fn a_copy_holds_the_cut(case: Case<'_>) {
     }
 }
 
-/// Without a lock, the link copies at once. No cut may have old and new items together.
+/// One transaction replaces all items. The view must never show old and new items together, however fast the copy is.
 pub async fn reloads_in_one_transaction_appear_whole(case: Case<'_>) {
     for round in 1..=3 {
         let items =
