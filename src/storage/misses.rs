@@ -19,10 +19,13 @@ use trivet_base::types::Timestamp;
 
 use super::device::Device;
 use super::mvcc::Version;
+use super::reader_limit::{ReaderLimit, ReaderPlace};
 use super::{Engine, Result};
 
 /// The threads that read keys. Their number is the longest queue that these reads form at the device.
 static THREADS: Pool = Pool::new(128);
+/// Limits the memory of those threads.
+static READERS: ReaderLimit = ReaderLimit::new();
 /// Maximum number of keys in all batches. Further readers wait for a place.
 const WAITING_MAX: usize = 4_096;
 /// Maximum number of keys in a batch.
@@ -92,7 +95,7 @@ pub async fn read_within(
     let wanted: Vec<_> = keys.iter().take(BATCH_KEYS_MAX).map(|key| (key.clone(), at)).collect();
     let engine = engine.clone();
     let reading = THREADS.run(move || {
-        let answers = read_batch(&*engine, &wanted, || false);
+        let answers = read_batch(&*engine, &wanted, READERS.enter(), || false);
         check_size(answers.iter().map(value_bytes).sum(), bytes_max).map(|()| answers)
     });
     reading.await
@@ -110,11 +113,13 @@ fn check_size(bytes: usize, bytes_max: usize) -> Limited<()> {
 fn read_batch(
     engine: &dyn Engine,
     wanted: &[(Bytes, Timestamp)],
+    mut place: ReaderPlace<'_>,
     mut is_late: impl FnMut() -> bool,
 ) -> Vec<ReadResult> {
     let mut answers = Vec::with_capacity(wanted.len());
     let mut bytes = 0;
     engine.newest_versions(wanted, &mut |answer| {
+        place.note(value_bytes(&answer));
         bytes += value_bytes(&answer);
         answers.push(answer);
         if is_late() || bytes >= BATCH_BYTES_MAX { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
@@ -179,22 +184,27 @@ impl Misses {
             let mut waiting = batch.lock().take().unwrap_or_default();
             waiting.retain(|miss| !miss.answer.is_closed());
             let wanted: Vec<_> = waiting.iter_mut().map(|miss| std::mem::take(&mut miss.wanted)).collect();
-            (waiting, self.read_timed(&*engine, &wanted))
+
+            // An oversized value is freed here, because the runtime may be slow to collect it.
+            let answers = self.read_timed(&*engine, &wanted).into_iter().zip(&waiting);
+            let limit = |(answer, miss): (_, &Miss)| check_size(value_bytes(&answer), miss.bytes_max).map(|()| answer);
+            let answers: Vec<_> = answers.map(limit).collect();
+            (waiting, answers)
         });
         let Some((waiting, answers)) = reading.await else { return };
 
         let mut answers = answers.into_iter();
         for miss in waiting {
-            let answer = answers.next().map(|answer| check_size(value_bytes(&answer), miss.bytes_max).map(|()| answer));
             // An error means that the reader has given up.
-            let _ = miss.answer.send(answer);
+            let _ = miss.answer.send(answers.next());
         }
     }
 
     fn read_timed(&self, engine: &dyn Engine, wanted: &[(Bytes, Timestamp)]) -> Vec<ReadResult> {
+        let place = READERS.enter();
         let began = self.clock.now();
         let mut last = began;
-        read_batch(engine, wanted, || {
+        read_batch(engine, wanted, place, || {
             let now = self.clock.now();
             self.note(now - std::mem::replace(&mut last, now));
             now - began >= BATCH_TIME_MAX
