@@ -71,6 +71,8 @@ pub struct PostgresTable {
     pub denied_schema: Option<String>,
     /// `r` for a plain table, and `p` for a partitioned one.
     pub kind: char,
+    /// The oldest transaction that was running during this description.
+    pub oldest_running: u64,
     /// Whether row security applies to the user.
     pub hides_rows: bool,
     /// The table itself and all its descendants, in the order of their ids.

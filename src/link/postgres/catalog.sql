@@ -18,6 +18,7 @@ SELECT json_build_array(
             'name', format('%I.%I', n.nspname, c.relname),
             'denied_schema', CASE WHEN NOT has_schema_privilege(n.oid, 'USAGE') THEN quote_ident(n.nspname) END,
             'kind', c.relkind,
+            'oldest_running', txid_snapshot_xmin(txid_current_snapshot()),
             'hides_rows', row_security_active(c.oid),
             'is_deferrable', k.condeferrable IS TRUE,
             'version', concat_ws(' ', c.oid, k.oid, p.oid, p.xmin),

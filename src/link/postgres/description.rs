@@ -13,6 +13,12 @@ pub struct Description {
     pub schema: Schema,
     /// The id of the table.
     pub oid: u32,
+    /// Its quoted name with its schema.
+    pub name: String,
+    /// The files of its rows. The storage in `schema` keeps naming earlier files if these have the same values.
+    pub files: String,
+    /// The oldest transaction that was running during this description.
+    pub oldest_running: u64,
     /// The ids of the table and of its partitions.
     pub parts: Vec<u32>,
     /// The name and the [`Types::format`] of each column of the log.
@@ -30,9 +36,13 @@ impl Description {
     pub fn new(linked: &LinkedTable, types: &Types) -> Description {
         let table = &linked.table;
         let estimates = table.parts.iter().filter(|part| part.has_rows).map(|part| part.rows_estimate);
+        let schema = fingerprint::schema(linked, types);
         Description {
-            schema: fingerprint::schema(linked, types),
+            files: schema.layout.storage.clone(),
+            schema,
             oid: table.oid,
+            name: table.name.clone(),
+            oldest_running: table.oldest_running,
             parts: table.parts.iter().map(|part| part.oid).collect(),
             columns: table.logged_columns().map(|it| (it.name.clone(), types.format(it.type_oid))).collect(),
             excluded: table.logged_columns().filter(|it| !linked.uses(it)).map(|it| it.name.clone()).collect(),

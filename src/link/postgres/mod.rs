@@ -9,7 +9,7 @@
 //! |---|---|
 //! | `connection`, `session`, `errors` | TLS, the login, queries, and their failures |
 //! | `charset` | converts the texts of databases that are not in UTF-8 |
-//! | `catalog`, `description`, `fingerprint` | describe the tables |
+//! | `catalog`, `description`, `fingerprint`, `rewrites` | describe the tables |
 //! | `settings`, `checks`, `identity`, `problems` | find what prevents a link, and safe statements that correct it |
 //! | `types`, `values`, `conversion` | convert the texts of a row to its key and its document |
 //! | `receiver`, `pgoutput`, `timelines`, `decoder`, `stream` | turn the log into events |
@@ -41,6 +41,7 @@ mod listing;
 mod pgoutput;
 mod problems;
 mod receiver;
+mod rewrites;
 mod rows;
 mod script;
 mod server;

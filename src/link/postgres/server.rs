@@ -14,6 +14,7 @@ use super::description::Description;
 use super::errors::{DENIED, Error, LOCKED, REMOVED};
 use super::history::{self, HistoryVerdict, Witness};
 use super::problems::{Problems, first_lines};
+use super::rewrites::keep_storage;
 use super::rows::RowReader;
 use super::session::PostgresSession;
 use super::settings::{ServerSettings, VERSION_MIN};
@@ -119,7 +120,7 @@ impl PostgresSource {
     }
 
     /// Describes all tables. Each one that fails a check shows the statements for all, so an operator needs only one.
-    fn descriptions(&self, catalog: &Catalog) -> Result<Arc<[Option<Description>]>, Failure> {
+    fn descriptions(&self, catalog: &Catalog) -> Result<Vec<Option<Description>>, Failure> {
         let SourceState { scope, version, .. } = &*self.shared;
         let obstacle = match self.check(catalog) {
             Err(failure) if catalog.publication.is_none() => return Err(failure),
@@ -232,7 +233,13 @@ impl Tables for PostgresSource {
             warnings.extend(slot::standby_warning(&mut *control.lock().await, *version).await?);
             scope.context.notes.set(&format!("connection {}", scope.connection), warnings);
 
-            let present = self.descriptions(&catalog)?;
+            let mut present = self.descriptions(&catalog)?;
+            for (former, present) in former.iter().zip(&mut present) {
+                if let Some((former, present)) = former.as_ref().zip(present.as_mut()) {
+                    keep_storage(&mut *control.lock().await, former, present).await?;
+                }
+            }
+            let present: Arc<[_]> = present.into();
             *described.lock() = present.clone();
 
             let identity = |table: &Option<Description>| Some(table.as_ref()?.schema.layout.identity.clone());

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 pub struct DocumentLayout {
     /// A text that changes when the table is replaced, or when the log may omit its changes.
     pub identity: String,
-    /// A text that changes when the database rewrites the table.
+    /// A text that changes with each rewrite of the table that may have changed values.
     pub storage: String,
     /// The copied columns, in the order of the documents.
     pub fields: Vec<FieldForm>,

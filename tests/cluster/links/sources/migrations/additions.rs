@@ -43,12 +43,21 @@ pub async fn additive_migrations_copy_nothing(case: Case<'_>) {
 
 pub async fn rewrites_copy_nothing(case: Case<'_>) {
     let copies = case.copies();
-    for (id, rewrite) in [(3, "VACUUM FULL @_items"), (4, "CLUSTER @_orders USING @_orders_pkey")] {
+    for (id, rewrite) in [
+        (3, "VACUUM FULL @_items"),
+        (4, "CLUSTER @_orders USING @_orders_pkey"),
+        // The next rewrite stores this default, which the catalog shows as a change of the column.
+        (5, "ALTER TABLE @_items ADD gift INT NOT NULL DEFAULT 0"),
+        (6, "VACUUM FULL @_items"),
+    ] {
         case.sql(rewrite).await;
         case.sql(&order(id)).await;
         case.assert_equal().await;
         assert_eq!(case.copies(), copies, "{rewrite}");
     }
+
+    case.sql("ALTER TABLE @_items ALTER gift TYPE int USING gift + 1").await;
+    case.assert_equal().await;
 }
 
 /// Adds a column that the link cannot fill in yet, and places an order at once.
