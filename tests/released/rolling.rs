@@ -36,7 +36,7 @@ group_by = ["same.status"]
 #[ignore = "slice released"]
 async fn no_write_is_lost_during_a_rolling_upgrade_and_downgrade() {
     if let Some(released) = newest_binary() {
-        roll(&released).await;
+        roll(&released, 5).await;
     }
 }
 
@@ -44,7 +44,7 @@ async fn no_write_is_lost_during_a_rolling_upgrade_and_downgrade() {
 #[ignore = "slice level-3"]
 async fn no_write_is_lost_during_a_rolling_upgrade_from_feature_level_3() {
     if let Some(released) = released_binary(RELEASE_0_4) {
-        roll(&released).await;
+        roll(&released, 3).await;
     }
 }
 
@@ -52,13 +52,13 @@ async fn no_write_is_lost_during_a_rolling_upgrade_from_feature_level_3() {
 #[ignore = "slice older"]
 async fn no_write_is_lost_during_a_rolling_upgrade_from_feature_level_2() {
     if let Some(released) = released_binary(RELEASE_0_3) {
-        roll(&released).await;
+        roll(&released, 3).await;
     }
 }
 
-async fn roll(released: &Path) {
+async fn roll(released: &Path, nodes: u64) {
     let current = binary_path();
-    let mut cluster = Cluster::of_nodes(3, |node| node.program = released.to_owned());
+    let mut cluster = Cluster::of_nodes(nodes, |node| node.program = released.to_owned());
     for id in cluster.ids() {
         cluster.start(id);
     }
@@ -183,8 +183,10 @@ async fn finish_upgrade(cluster: &mut Cluster, released: &Path, current: &Path, 
     cluster.node_mut(first).program = current.to_owned();
     cluster.start(first);
     cluster.healthy().await;
-    cluster.newcomer(4).program = released.to_owned();
-    let refused = cluster.node(4).start_refused();
+
+    let newcomer = cluster.ids().len() as u64 + 1;
+    cluster.newcomer(newcomer).program = released.to_owned();
+    let refused = cluster.node(newcomer).start_refused();
     assert!(refused.code != 0 && refused.said().contains("start the node with a newer build"), "{refused:?}");
 }
 
@@ -192,7 +194,7 @@ async fn finish_upgrade(cluster: &mut Cluster, released: &Path, current: &Path, 
 async fn gather(cluster: &mut Cluster, current: &Path) {
     cluster.trivet(&["cluster", "resume"]).ok();
     cluster.gathered("t").await;
-    for id in 1..=3 {
+    for id in cluster.ids() {
         restart(cluster, id, current).await;
     }
 }
