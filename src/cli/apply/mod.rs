@@ -134,9 +134,6 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let mut plan = make_plan(&file, list, options, &caller, &client, global).await?;
     let mut refusals = rights::check(&plan.steps, caller, RowRules::load(&plan, &client, global).await?);
     let runs = !args.dry_run && !args.propose && !args.check;
-    if runs && waiting.is_none() {
-        waiting::warn_of_early_views(&mut plan);
-    }
     if args.dry_run {
         // A reviewer may preview the steps that another caller will run.
         plan.warnings.extend(refusals.by_rights.take().map(|stop| stop.message));

@@ -1,7 +1,7 @@
 //! The waits of `apply --wait`: for the copies of links, and for views.
 //!
-//! A link copies each table in the order of its keys. A view that followed that copy would show orders without their
-//! lines, so a run creates a view only when the links of its tables have caught up.
+//! A link copies each table in the order of its keys. A view without cuts would show that half-done copy, so a run
+//! creates a view only when the links of its tables have caught up.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use trivet_wire::proto::v1::step::Request;
 
 use super::file::ApplyFile;
 use super::pending;
-use super::plan::{ApplyPlan, ApplyStep};
+use super::plan::ApplyStep;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::link::wait_for_copy;
@@ -65,21 +65,6 @@ impl<'a> Waiting<'a> {
             }
         }
         Ok(())
-    }
-}
-
-/// Warns of each view that a run without `--wait` would create before a link has filled its tables.
-pub fn warn_of_early_views(plan: &mut ApplyPlan<'_>) {
-    let file = plan.file;
-    let is_fed = |table: &str| file.links.values().any(|it| it.is_source() && it.table_names().any(|fed| fed == table));
-    for (place, view) in file.views.iter().filter(|(_, view)| view.definition.whole_transactions) {
-        if view.definition.source_tables().into_iter().any(|table| is_fed(table) && plan.creates_table(table)) {
-            let advice = "add --wait to create it after that copy";
-            plan.warn(
-                place,
-                format!("the view {place} can show incomplete rows while a link fills its tables: {advice}"),
-            );
-        }
     }
 }
 

@@ -88,6 +88,9 @@ impl FeedWriter<'_> {
         stored: &StoredValues,
     ) -> Result<(), Failure> {
         let Event { span, kind } = event;
+        if kind.is_cascade() {
+            self.doubts.note_cascade(self.recent.count());
+        }
         match kind {
             EventKind::Cascaded { table, parent } => {
                 match parent {
@@ -173,7 +176,8 @@ impl FeedWriter<'_> {
         let edit = self.origins.edit(value, table, document, true);
         let is_of_another_table = document.is_none() && value.is_some() && edit.value.as_ref() == value;
         if !is_of_another_table {
-            self.note_replaced(stored, key);
+            // The log also removes a key when it changes. It has a cascade of its own for each real deletion.
+            self.note_replaced(stored, key, false);
             self.push(key.clone(), edit);
         }
         Ok(())

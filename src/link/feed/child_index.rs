@@ -55,7 +55,7 @@ impl ChildIndex {
         let mut keys = BTreeSet::new();
         for (foreign_key, parents) in parents.by_key() {
             let index = self.by_key.get(foreign_key).filter(|_| !self.is_building)?;
-            let hashes = parents.iter().map(|values| hash_of(values)).chain([ANY_PARENT]);
+            let hashes = parents.keys().map(|values| hash_of(values)).chain([ANY_PARENT]);
             keys.extend(hashes.flat_map(|hash| index.list(hash)).map(Bytes::copy_from_slice));
         }
         Some(keys)
@@ -145,6 +145,7 @@ mod tests {
             columns: ["order".to_owned()].into(),
             values: vec![id.to_string()],
             is_exact: true,
+            deletes_children: true,
         });
         references
     }

@@ -26,6 +26,7 @@ pub struct RowFinding {
 }
 
 /// A key to look up in a source table.
+#[derive(Clone)]
 pub struct KeyProbe {
     /// The number of the source table. `None` if the document comes from no table of the link.
     pub table: Option<usize>,
@@ -131,7 +132,7 @@ impl FeedWriter<'_> {
             return Ok(true);
         }
         if later.is_none() {
-            self.note_replaced(stored, key);
+            self.note_replaced(stored, key, finding.value == Ok(None));
             self.push(key.clone(), edit);
         }
         Ok(later.is_none())

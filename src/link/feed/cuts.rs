@@ -18,14 +18,17 @@ use tokio::sync::{Mutex, MutexGuard};
 use trivet_base::runtime::Instant;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::Timestamp;
+use trivet_client::Client;
 
 use super::feeder::Feeder;
+use super::position::FeedPosition;
+use super::ranges::TableCut;
 use super::servers::Schemas;
 use super::writer::FeedWriter;
 use crate::context::Failure;
 use crate::source::Cursor;
 
-/// How long all cuts wait for a moment without doubts. A steady flow of cascades may leave none.
+/// How long all cuts wait for a moment without doubts. Afterwards, the tables without doubts advance alone.
 const DOUBT_WAIT_MAX: Duration = Duration::from_secs(1);
 /// How often unchanged tables get a new cut. Their shards keep all history since the last one.
 const IDLE_CUT_EVERY: Duration = Duration::from_secs(30);
@@ -61,6 +64,11 @@ impl Cutter {
     /// Prevents cuts until the guard is dropped.
     pub async fn suspend(&self) -> MutexGuard<'_, CutSchedule> {
         self.schedule.lock().await
+    }
+
+    /// Whether the last attempt at a cut has met a table with doubts.
+    pub async fn awaits_inquiry(&self) -> bool {
+        self.schedule.lock().await.doubted_since.is_some()
     }
 
     /// Takes a snapshot if the tables have changed, and have the same whole transactions. `None` if the cut must wait.
@@ -112,6 +120,25 @@ impl Cutter {
             cut.renewals += u64::from(table.is_whole && cut.batches.is_some());
         }
     }
+}
+
+/// Gives the tables of a new link a cut before their first rows, so that existing views show no part of the copy.
+pub async fn cut_before_first_copy(client: &Client, writers: &mut [FeedWriter<'_>]) -> Result<(), Failure> {
+    let is_new = |FeedWriter { position: FeedPosition { plan, .. }, sources, .. }: &FeedWriter<'_>| {
+        sources.servers.have_tables() && plan.is_first && plan.counts.rows == 0 && plan.cut == Timestamp::ZERO
+    };
+    if !writers.iter().all(is_new) || !writers.iter().any(|writer| writer.ranges.needs_cuts) {
+        return Ok(());
+    }
+
+    let viewed = Vec::from_iter(writers.iter_mut().filter(|writer| writer.ranges.needs_cuts));
+    let version = client.snapshot(&Vec::from_iter(viewed.iter().map(|writer| writer.table.name()))).await?;
+    for writer in viewed {
+        writer.position.plan.cut = version;
+        writer.ranges.cut = Some(TableCut { version, ..TableCut::default() });
+        writer.flush_all().await?;
+    }
+    Ok(())
 }
 
 /// A cut that no table has yet.
@@ -182,9 +209,9 @@ impl TableSurvey {
     async fn collect(feeders: &[Feeder<'_>]) -> TableSurvey {
         let mut survey = TableSurvey::default();
         for feeder in feeders {
-            let mut writer = feeder.writer.lock().await;
+            let writer = feeder.writer.lock().await;
             let Some(cut) = writer.ranges.cut else { continue };
-            let table = SurveyedTable::of(&mut writer);
+            let table = SurveyedTable::of(&writer);
             let position = &writer.position;
 
             survey.cursors.push(position.cursors.clone());
@@ -207,21 +234,14 @@ impl TableSurvey {
 }
 
 impl SurveyedTable {
-    fn of(writer: &mut FeedWriter<'_>) -> SurveyedTable {
-        let FeedWriter { ranges, doubts, position, .. } = writer;
-        let plan = &position.plan;
-        let cut = ranges.cut.as_mut().expect("the survey has only tables with cuts");
-        cut.first_doubts = (!plan.doubted.is_empty()).then(|| cut.first_doubts.unwrap_or(doubts.raised()));
-
-        // If one cascade follows the other, a view would never advance. It then shows some children a moment too long.
-        let keeps_up = cut.first_doubts.is_none_or(|first| doubts.have_resolved(first) && !doubts.cover_a_table());
+    fn of(writer: &FeedWriter<'_>) -> SurveyedTable {
         SurveyedTable {
             name: writer.table.name().to_owned(),
             feeder: writer.sources.index,
             schemas: writer.schemas.clone(),
             partners: writer.views.partners.clone(),
             batches: writer.ranges.batches,
-            is_whole: writer.is_whole() && keeps_up,
+            is_whole: writer.is_whole() && writer.position.plan.doubted.is_empty(),
             cut: writer.position.plan.cut,
             stored_cut: writer.ranges.stored_cut,
             whole_since: writer.position.plan.whole_since,

@@ -31,6 +31,8 @@ pub struct DoubtList {
     pub ancestors: BTreeMap<Arc<ParentKey>, usize>,
     /// Single rows by table and key, each with a document that has its primary key.
     pub rows: BTreeMap<(usize, Bytes), Bytes>,
+    /// The number of rows that the logs had changed before the first of these cascades.
+    pub changes_before: Option<u64>,
     /// The number of doubts so far, including these.
     raised: u64,
     bytes: usize,
@@ -54,6 +56,11 @@ impl DoubtList {
 }
 
 impl Doubts {
+    /// Notes that a cascade follows this many changes of rows.
+    pub fn note_cascade(&mut self, changes: u64) {
+        self.waiting.changes_before.get_or_insert(changes);
+    }
+
     /// Doubts all rows of a table.
     pub fn raise_table(&mut self, table: usize) {
         self.waiting.raised += 1;

@@ -122,6 +122,16 @@ impl<'a> StartedLink<'a> {
         try_join_all(calls).await.map(drop)
     }
 
+    /// Takes a cut, if the tables are between two transactions.
+    pub async fn cut_now(&self) -> Result<(), Failure> {
+        let Some(cut) = self.cutter.prepare(&self.feeders).await? else { return Ok(()) };
+        if !self.servers.log_schema_changes() {
+            self.refresh_schemas().await?;
+        }
+        self.cutter.give(cut, &self.feeders).await;
+        Ok(())
+    }
+
     /// Whether some events show that the schema of a table may have changed, and that table still takes rows.
     async fn follow_migration(&self, by_part: &[Vec<(usize, Event)>]) -> bool {
         let is_migration = |(_, event): &(usize, Event)| match &event.kind {
@@ -210,6 +220,11 @@ impl Feeder<'_> {
     /// Whether the table has the log of each server up to its cursor.
     pub fn has_applied(&self, ends: &[Cursor]) -> bool {
         self.applied.borrow().iter().zip(ends).all(|(applied, end)| applied.includes(end))
+    }
+
+    /// Whether a round of a sweep or of an inquiry waits for further events.
+    pub fn awaits_log(&self) -> bool {
+        self.applied.receiver_count() > 0
     }
 
     /// Waits until the table has the logs of the chosen servers up to their present ends.

@@ -2,7 +2,7 @@
 //!
 //! An inquiry never overlaps with a round of a sweep. That round could write a row that it has read before the cascade.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -12,7 +12,8 @@ use trivet_base::types::{ScanBounds, Template};
 use trivet_client::bulk::PageReader;
 
 use super::budget::{DocumentBudget, slice_rows};
-use super::compare::KeyProbe;
+use super::compare::{KeyProbe, RowFinding};
+use super::doubts::DoubtList;
 use super::feeder::{Feeder, StartedLink};
 use super::position::{SweepStep, SweepTally, TableSet};
 use super::references::References;
@@ -45,7 +46,7 @@ pub async fn inquire(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<bool
         feeder.writer.lock().await.doubts.name_parents(key, parents);
     }
     let doubts = feeder.writer.lock().await.doubts.begin();
-    let mut inquiry = Inquiry { feeder, budget: &link.inquiry_budget, tally: SweepTally::default() };
+    let mut inquiry = Inquiry { feeder, doubts: &doubts, budget: &link.inquiry_budget, tally: SweepTally::default() };
 
     let rows = doubts.rows.iter().filter(|((table, _), _)| !doubts.tables.contains(*table));
     let probe = |((table, key), document): (&(usize, Bytes), &Bytes)| KeyProbe {
@@ -98,6 +99,7 @@ async fn take_removed_parents(link: &StartedLink<'_>, key: &ParentKey) -> Option
 /// A running inquiry. Each step returns false if a table has become stale.
 struct Inquiry<'a, 'link> {
     feeder: &'a Feeder<'link>,
+    doubts: &'a DoubtList,
     budget: &'a DocumentBudget,
     tally: SweepTally,
 }
@@ -114,12 +116,31 @@ impl<'a, 'link> Inquiry<'a, 'link> {
             let _memory = self.budget.reserve(slice.len(), largest).await;
 
             let mut round = SweepRound::begin(self.feeder).await?;
-            round.look_up(slice).await?;
+            round.look_up(slice.clone()).await?;
+            round.needs_logs = !self.has_expected(&round, &slice).await;
             if !self.write(round).await? {
                 return Ok(false);
             }
         }
         Ok(true)
+    }
+
+    /// Whether a round has found only what the applied cascades imply: their children are gone, and the other rows are
+    /// unchanged. A row that the log has changed since may be the child of a new parent with the same id.
+    async fn has_expected(&self, round: &SweepRound<'a, 'link>, probes: &[KeyProbe]) -> bool {
+        let Some(changes_before) = self.doubts.changes_before else { return false };
+        let writer = self.feeder.writer.lock().await;
+        let changed = writer.recent.since(changes_before);
+        let stored: HashMap<&[u8], &Bytes> = probes.iter().map(|probe| (&probe.key[..], &probe.document)).collect();
+
+        let is_expected = |RowFinding { table, key, value }: &RowFinding| {
+            let Some(&document) = stored.get(key.as_bytes()) else { return false };
+            let is_child = self.doubts.references.get(table).is_some_and(|parents| parents.delete(document));
+            let is_deleted = is_child && !changed.contains(*table, key.as_bytes());
+            let expected = (!is_deleted).then(|| document.clone());
+            writer.origins.holders(Some(document)) == [*table] && *value == Ok(expected)
+        };
+        changed.is_complete && round.unknown.is_empty() && round.findings.iter().all(is_expected)
     }
 
     /// Looks up the rows that may refer to these parents. It scans the table only if neither the keys nor the index show

@@ -226,6 +226,10 @@ async fn send(link: &StartedLink<'_>, feeder: &Feeder<'_>, marks: &mut TableMark
         writer.position.plan.whole_since = Timestamp::ZERO;
     }
 
+    // A new view waits only briefly for the first cut of a table, unless that table has no mark.
+    let is_copied = !writer.is_whole() || writer.doubts.cover_a_table();
+    writer.batch.removes_marks |= gets_cuts && is_copied && writer.position.plan.cut == Timestamp::ZERO;
+
     let is_in = |mark: &PendingMark, cut: TableCut| mark.batches <= cut.batches && mark.renewals < cut.renewals;
     let is_described = |mark: &PendingMark| link.servers.log_schema_changes() || mark.newest <= *described;
     let is_due =

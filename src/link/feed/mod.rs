@@ -34,6 +34,7 @@
 //! | `stream` | reads the logs, and gives each table its events |
 //! | `unfinished` | holds back the first events of a transaction |
 //! | `cuts` | takes the snapshots at which views show whole transactions |
+//! | `pauses` | stops the stream for a cut, if cascades follow each other |
 //! | `marks` | proves the age of the sources |
 //! | `rounds` | reads rows so that they can be compared while the logs flow |
 //! | `inquiry` | resolves doubts |
@@ -62,6 +63,7 @@ mod inquiry;
 mod marks;
 mod origins;
 mod orphans;
+mod pauses;
 mod position;
 mod ranges;
 mod recent;

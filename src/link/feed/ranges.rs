@@ -54,8 +54,6 @@ pub struct TableCut {
     pub batches: Option<u64>,
     /// How often the table has got a cut, or its cut was found to have all changes of the link.
     pub renewals: u64,
-    /// The number of doubts when the table began to have open ones.
-    pub first_doubts: Option<u64>,
 }
 
 /// The claimed ranges of a table.

@@ -17,9 +17,12 @@ use crate::source::{FROM_FIELD, Reference};
 /// Stands for the unknown fields of a key.
 const UNKNOWN: &str = "\0";
 
-/// The deleted parents of one table, by the columns of the foreign key and by whether its values are exact.
+/// The parents whose children in one table may have changed, by their foreign keys.
 #[derive(Clone, Default)]
-pub struct References(BTreeMap<ForeignKey, BTreeSet<Vec<String>>>);
+pub struct References(BTreeMap<ForeignKey, Parents>);
+
+/// The values of each parent, and whether its children are certainly deleted.
+pub type Parents = BTreeMap<Vec<String>, bool>;
 
 /// The columns of a foreign key in its child table, and whether their values are exact.
 pub type ForeignKey = (Arc<[String]>, bool);
@@ -28,23 +31,32 @@ impl References {
     /// Adds a parent. Returns false if any row may refer to it.
     pub fn add(&mut self, parent: &Reference) -> bool {
         let Some(values) = comparable(parent.values.clone(), parent.is_exact) else { return false };
-        self.0.entry((parent.columns.clone(), parent.is_exact)).or_default().insert(values);
+        let parents = self.0.entry((parent.columns.clone(), parent.is_exact)).or_default();
+        *parents.entry(values).or_default() |= parent.deletes_children;
         true
     }
 
     /// Adds further parents.
     pub fn extend(&mut self, other: References) {
-        other.0.into_iter().for_each(|(key, parents)| self.0.entry(key).or_default().extend(parents));
+        for (key, parents) in other.0 {
+            let known = self.0.entry(key).or_default();
+            parents.into_iter().for_each(|(values, deletes)| *known.entry(values).or_default() |= deletes);
+        }
     }
 
     /// Each foreign key with the values of its parents.
-    pub fn by_key(&self) -> impl Iterator<Item = (&ForeignKey, &BTreeSet<Vec<String>>)> {
+    pub fn by_key(&self) -> impl Iterator<Item = (&ForeignKey, &Parents)> {
         self.0.iter()
     }
 
     /// Whether a document may refer to one of the parents. It may if it omits a column of the foreign key.
     pub fn may_match(&self, document: &[u8]) -> bool {
-        self.0.iter().any(|(key, parents)| values_of(document, key).is_none_or(|values| parents.contains(&values)))
+        self.0.iter().any(|(key, parents)| values_of(document, key).is_none_or(|values| parents.contains_key(&values)))
+    }
+
+    /// Whether a document refers to a parent whose children are certainly deleted.
+    pub fn delete(&self, document: &[u8]) -> bool {
+        self.0.iter().any(|(key, parents)| values_of(document, key).is_some_and(|it| parents.get(&it) == Some(&true)))
     }
 
     /// Prefixes that cover the keys of all children, and that the table can read cheaply. `None` if there are none.
@@ -56,7 +68,7 @@ impl References {
                 return None;
             }
 
-            for values in parents {
+            for values in parents.keys() {
                 let prefix = prefix(template, origin, columns, values)?;
                 let is_cheap =
                     matches!(layout.partitioning, Partitioning::Range { .. }) || keyspace::tag(&prefix) != &prefix[..];
@@ -110,21 +122,23 @@ mod tests {
 
     fn of(value: &str, is_exact: bool) -> Option<References> {
         let mut references = References::default();
-        let parent = Reference { columns: ["order".to_owned()].into(), values: vec![value.to_owned()], is_exact };
+        let columns = ["order".to_owned()].into();
+        let parent = Reference { columns, values: vec![value.to_owned()], is_exact, deletes_children: true };
         references.add(&parent).then_some(references)
     }
 
     #[test]
     fn every_text_that_a_collation_may_call_equal_matches() {
         let references = of(r#""Ab""#, false).unwrap();
-        for (document, may_match) in [
-            (r#"{"order":"aB  "}"#, true),
-            (r#"{"order":"äb"}"#, true),
-            (r#"{"order":"a\u0000b"}"#, true),
-            (r#"{"other":1}"#, true),
-            (r#"{"order":"abc"}"#, false),
-            (r#"{"order":null}"#, false),
+        for (document, may_match, is_deleted) in [
+            (r#"{"order":"aB  "}"#, true, true),
+            (r#"{"order":"äb"}"#, true, false),
+            (r#"{"order":"a\u0000b"}"#, true, false),
+            (r#"{"other":1}"#, true, false),
+            (r#"{"order":"abc"}"#, false, false),
+            (r#"{"order":null}"#, false, false),
         ] {
+            assert_eq!(references.delete(document.as_bytes()), is_deleted, "{document}");
             assert_eq!(references.may_match(document.as_bytes()), may_match, "{document}");
         }
         assert!(of(r#""é""#, false).is_none());

@@ -46,13 +46,15 @@ struct NotedRows {
 }
 
 impl NotedRows {
-    fn add(&mut self, key: &ParentKey, document: &[u8]) {
+    fn add(&mut self, key: &ParentKey, document: &[u8], is_deleted: bool) {
         if self.is_incomplete {
             return;
         }
 
         self.count += 1;
-        let reference = |values| Reference { columns: key.columns.clone(), values, is_exact: key.is_exact };
+        let deletes_children = is_deleted && key.deletes_children;
+        let reference =
+            |values| Reference { columns: key.columns.clone(), values, is_exact: key.is_exact, deletes_children };
         let parent = fields(document, &key.referenced).map(reference);
         if self.count > ROWS_MAX || !parent.is_some_and(|parent| self.references.add(&parent)) {
             *self = NotedRows { is_incomplete: true, ..NotedRows::default() };
@@ -88,9 +90,10 @@ impl FeedWriter<'_> {
         !by_key.is_empty() && (self.doubts.are_open() || transactions.iter().any(is_unfinished))
     }
 
-    /// Notes the present document of a key, which the next edit replaces or deletes.
-    pub fn note_replaced(&mut self, stored: &StoredValues, key: &Bytes) {
+    /// Notes the present document of a key, which the next edit replaces or deletes. `is_deleted` says that the source
+    /// has deleted the row.
+    pub fn note_replaced(&mut self, stored: &StoredValues, key: &Bytes, is_deleted: bool) {
         let Some(document) = self.value(stored, key).filter(|_| self.notes_removed_parents()).cloned() else { return };
-        self.removed_parents.by_key.iter_mut().for_each(|(key, rows)| rows.add(key, &document));
+        self.removed_parents.by_key.iter_mut().for_each(|(key, rows)| rows.add(key, &document, is_deleted));
     }
 }

@@ -5,7 +5,7 @@
 //! 3. Ask the source for the end of its log. The sweep compares when the log is applied up to there.
 //!
 //! If a key then has no version after the snapshot, its row has not changed between steps 1 and 3. So the row that was
-//! read is the one that the table must have.
+//! read is the one that the table must have. A caller that knows this for another reason can omit step 3.
 
 use std::collections::{HashMap, HashSet};
 
@@ -39,7 +39,9 @@ pub struct SweepRound<'a, 'link> {
     /// What the round has read.
     pub findings: Vec<RowFinding>,
     /// The keys that their tables cannot look up.
-    unknown: Vec<(usize, SourceKey)>,
+    pub unknown: Vec<(usize, SourceKey)>,
+    /// Whether the findings may be ahead of the applied logs.
+    pub needs_logs: bool,
     /// The number of Trivet's keys that it has looked up.
     checked: u64,
 }
@@ -58,6 +60,7 @@ impl<'a, 'link> SweepRound<'a, 'link> {
             changes: writer.recent.count(),
             findings: vec![],
             unknown: vec![],
+            needs_logs: true,
             checked: 0,
         })
     }
@@ -80,7 +83,9 @@ impl<'a, 'link> SweepRound<'a, 'link> {
 
         let mut corrected = 0;
         for rereads in 0.. {
-            feeder.catch_up(|server| self.unread[server].is_none()).await?;
+            if self.needs_logs {
+                feeder.catch_up(|server| self.unread[server].is_none()).await?;
+            }
             let mut writer = feeder.writer.lock().await;
             if writer.position.plan.stale != *stale {
                 return Ok(None);

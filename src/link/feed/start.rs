@@ -10,6 +10,7 @@ use futures::future::try_join_all;
 use trivet_base::types::{FEED_BYTES_MAX, LinkRequests, ScanBounds};
 use trivet_client::{Client, Table};
 
+use super::cuts::cut_before_first_copy;
 use super::definition;
 use super::feeder::StartedLink;
 use super::origins::has_origin;
@@ -133,6 +134,7 @@ pub async fn start<'a>(
         writers.push(writer);
     }
     try_join_all(writers.iter_mut().map(FeedWriter::flush_all).collect::<Vec<_>>()).await?;
+    cut_before_first_copy(client, &mut writers).await?;
 
     // From now on, the sources discard the log that a removed table would need.
     saver.progress.lock().note_columns(servers.parts());

@@ -9,6 +9,7 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::sleep_until;
 
 use super::feeder::StartedLink;
+use super::pauses::StreamPauses;
 use super::unfinished::UnfinishedTransaction;
 use crate::context::Failure;
 use crate::source::{CHUNK_BYTES_MAX, EVENT_BYTES_MIN, Event, EventKind, Log, Scope, Span};
@@ -43,6 +44,7 @@ pub async fn keep_following(link: &StartedLink<'_>, logs: Vec<Box<dyn Log>>) -> 
 
     let apply = async {
         let mut lists = Vec::new();
+        let mut pauses = StreamPauses::default();
         let mut unfinished: Vec<_> = link.servers.sources.iter().map(|_| UnfinishedTransaction::default()).collect();
         loop {
             queue.recv_many(&mut lists, lists_max).await;
@@ -59,20 +61,19 @@ pub async fn keep_following(link: &StartedLink<'_>, logs: Vec<Box<dyn Log>>) -> 
             }
 
             let has_rows = all.iter().any(|(_, event)| event.bytes() > 0);
+            let has_cascade = all.iter().any(|(_, event)| event.kind.is_cascade());
             link.apply(distribute(&link.servers.scopes[0], all)).await?;
             if let Some(failure) = failure {
                 return Err(failure);
+            }
+            if has_cascade && holds_back {
+                pauses.after_cascade(link).await?;
             }
 
             let large = release(&mut unfinished, UnfinishedTransaction::is_too_large);
             if !large.is_empty() {
                 // If large transactions follow each other, this is the only moment between them.
-                if let Some(cut) = link.cutter.prepare(&link.feeders).await? {
-                    if !link.servers.log_schema_changes() {
-                        link.refresh_schemas().await?;
-                    }
-                    link.cutter.give(cut, &link.feeders).await;
-                }
+                link.cut_now().await?;
                 link.apply(distribute(&link.servers.scopes[0], large)).await?;
                 link.note_progress();
             }

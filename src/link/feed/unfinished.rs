@@ -25,8 +25,7 @@ impl UnfinishedTransaction {
             let Span { stream, start, end } = &event.span;
             let is_finished = if start >= end || !has_transactions(stream) {
                 // A cascade belongs to the next event that has a span. Outside a transaction, that event ends it.
-                let is_cascade = matches!(event.kind, EventKind::Cascaded { .. } | EventKind::Descended(_));
-                !is_cascade && (self.events.is_empty() || (start < end && self.number.is_none()))
+                !event.kind.is_cascade() && (self.events.is_empty() || (start < end && self.number.is_none()))
             } else {
                 let Point(number, rows) = *end;
                 if rows > 0 && self.number.is_some_and(|former| former != number) {

@@ -335,6 +335,11 @@ impl<'a> Graph<'a> {
 }
 
 impl ForeignKey {
+    /// Whether the key has `ON DELETE CASCADE`.
+    pub fn deletes_children(&self) -> bool {
+        self.on_delete == Some(Action::Cascade)
+    }
+
     /// What a change of the parent row does to its children.
     fn effect_of(&self, change: RowChange<'_>) -> Option<RowChange<'_>> {
         let updated = RowChange::Updated(&self.columns);

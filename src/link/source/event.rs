@@ -76,6 +76,13 @@ pub struct VagueDeletion {
     pub letter: SourceRow,
 }
 
+impl EventKind {
+    /// Whether a foreign key may have changed rows without events.
+    pub fn is_cascade(&self) -> bool {
+        matches!(self, EventKind::Cascaded { .. } | EventKind::Descended(_))
+    }
+}
+
 /// The values by which rows refer to a parent row.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reference {
@@ -85,6 +92,8 @@ pub struct Reference {
     pub values: Vec<String>,
     /// Whether every child has exactly this JSON. False for texts, because a collation makes different ones equal.
     pub is_exact: bool,
+    /// Whether the parent is certainly deleted, and its children with it.
+    pub deletes_children: bool,
 }
 
 /// A foreign key between two linked tables. The parent is the only source table of its part.
@@ -100,6 +109,8 @@ pub struct ParentKey {
     pub columns: Arc<[String]>,
     /// As [`Reference::is_exact`].
     pub is_exact: bool,
+    /// Whether the deletion of a parent deletes its children. Otherwise it changes them.
+    pub deletes_children: bool,
 }
 
 /// The key of a row of a source.

@@ -12,7 +12,8 @@ use super::newest::NewestAnswer;
 use crate::membership::Member;
 use crate::peers::ask::Question;
 
-/// How long a new view waits for the first cut of a link. The link may have no runner, or one that takes no cuts.
+/// How long a new view waits for the first cut of a link that copies nothing. The link may have no runner, or one that
+/// takes no cuts.
 const FIRST_CUT_WAIT_MS: u64 = 5_000;
 
 /// Asks a node for the local version of the newest cut. The answer is `None` if the cut lacks one of the tables.
@@ -56,11 +57,21 @@ impl SourceCuts {
         let mut obstacle = None;
         for (table, answers) in tables.iter().zip(answers) {
             let Some((name, row)) = directory.feeding_link(table.descriptor.id) else { continue };
+            let takes_cuts = !row.paused && row.link.topic().is_none();
+            if !is_ready
+                && takes_cuts
+                && answers.iter().any(|it| it.claimed_at.is_some() && it.source_age.is_unmarked())
+            {
+                let table = &table.descriptor.name;
+                let text = format!("the link {name} is still copying {table}: see `trivet link describe {name}`");
+                obstacle = Some(Error::new(Reason::SourceBehind, text));
+            }
+
             // A cut is also valid for the table's shards that have not received it yet.
             if let Some(cut) = answers.iter().try_fold(Timestamp::ZERO, |cut, answer| Some(cut.max(answer.link_cut?))) {
                 oldest.entry(row.id).and_modify(|known| *known = cut.min(*known)).or_insert(cut);
                 links.push((table.descriptor.id, row.id));
-            } else if is_new && !row.paused && row.link.topic().is_none() {
+            } else if is_new && takes_cuts && obstacle.is_none() {
                 let text =
                     format!("the link {name} has not taken its first cut yet: see `trivet link describe {name}`");
                 obstacle = Some(Error::new(Reason::SourceBehind, text));

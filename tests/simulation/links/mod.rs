@@ -141,10 +141,10 @@ impl LinkPlan {
         if random.per_mille(300) { plan.with_whole_transactions() } else { plan }
     }
 
-    /// The plan with a view with cuts, and without further copies and look-ups, which may show parts of transactions.
+    /// The plan with a view with cuts, and without the truncations and sweeps that its judge does not model.
     pub fn with_whole_transactions(mut self) -> LinkPlan {
         self.actions.retain(|action| *action != LinkAction::Sweep);
-        LinkPlan { has_cuts: true, is_whole: true, truncates: false, cascades: false, omits_values: false, ..self }
+        LinkPlan { has_cuts: true, is_whole: true, truncates: false, ..self }
     }
 }
 

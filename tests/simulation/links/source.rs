@@ -143,7 +143,8 @@ impl Session {
             Change::Truncate(place) => EventKind::Altered(vec![first + place.table]),
             Change::Cascade(place, user) => {
                 let values = vec![format!("\"u{user}\"")];
-                let parent = Reference { columns: ["user".to_owned()].into(), values, is_exact: false };
+                let parent =
+                    Reference { columns: ["user".to_owned()].into(), values, is_exact: false, deletes_children: true };
                 EventKind::Cascaded { table: first + place.table, parent: Some(parent).filter(|_| user > 0) }
             }
             Change::Row(old, new) => {

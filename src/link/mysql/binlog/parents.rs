@@ -36,6 +36,8 @@ struct Children {
     columns: Arc<[String]>,
     /// The referenced cells, with the types of these columns.
     cells: Vec<Cell>,
+    /// Whether the deletion of the parent deletes them.
+    are_deleted: bool,
 }
 
 impl Parent {
@@ -147,7 +149,7 @@ impl Children {
             columns.push(column.name.clone());
             cells.push(are_comparable(cell.kind, column.kind).then_some(cell)?);
         }
-        Some(Children { table, columns: columns.into(), cells })
+        Some(Children { table, columns: columns.into(), cells, are_deleted: relation.key.deletes_children() })
     }
 
     fn reference(&self, values: &[&[u8]]) -> Option<Reference> {
@@ -158,7 +160,7 @@ impl Children {
         };
         let values = self.cells.iter().zip(values).map(json).collect::<Option<_>>()?;
         let is_exact = !self.cells.iter().any(|cell| matches!(cell.kind, MysqlType::Text(_)));
-        Some(Reference { columns: self.columns.clone(), values, is_exact })
+        Some(Reference { columns: self.columns.clone(), values, is_exact, deletes_children: self.are_deleted })
     }
 }
 
@@ -191,5 +193,6 @@ fn parent_key(descent: &Descent, definitions: Definitions<'_>) -> Option<Arc<Par
         child: *child,
         columns: names(&columns).into(),
         is_exact: !columns.iter().any(|column| matches!(column.kind, MysqlType::Text(_))),
+        deletes_children: key.deletes_children(),
     }))
 }

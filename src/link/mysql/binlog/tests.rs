@@ -266,7 +266,12 @@ fn early_mysql_logs_no_sign_for_a_year() {
 #[test]
 fn cascades_follow_a_part_of_their_transaction_and_keep_the_numbers_of_its_rows() {
     let mut log = Transactions::new(2);
-    let parent = Reference { columns: ["p".to_owned()].into(), values: vec!["1".into()], is_exact: true };
+    let parent = Reference {
+        columns: ["p".to_owned()].into(),
+        values: vec!["1".into()],
+        is_exact: true,
+        deletes_children: true,
+    };
     for (number, rows, expected) in [(1, 0, &[1][..]), (2, 2, &[1, 2, 2])] {
         begin(&mut log, number, Statement::Begin);
         log.cascades().unwrap().add_children(0, parent.clone());

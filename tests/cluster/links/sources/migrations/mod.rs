@@ -4,10 +4,12 @@ mod additions;
 mod case;
 mod comparisons;
 mod deployment;
+mod first_cuts;
 mod gate;
 mod held_cuts;
 mod held_tables;
 mod listed_columns;
+mod purges;
 mod used_columns;
 
 use futures::FutureExt;
@@ -77,6 +79,22 @@ async fn views_keep_their_cut_while_a_table_is_copied(engine: Engine) {
         held_cuts::overlapping_copies_hold_the_cut(it.case("overlap"), "items").boxed(),
         held_cuts::overlapping_copies_hold_the_cut(it.case("nested"), "orders").boxed(),
     ]);
+}
+
+on_each_engine!(views_without_a_cut_show_no_part_of_a_copy);
+async fn views_without_a_cut_show_no_part_of_a_copy(engine: Engine) {
+    let Some(it) = Deployment::start(engine, Setup::SharedPublication, &["first"]).await else { return };
+    first_cuts::a_first_view_waits_for_a_later_copy(it.case("first")).await;
+    first_cuts::views_show_no_part_of_the_first_copy(it.case("first")).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice migrations"]
+async fn a_view_stays_whole_and_fresh_under_unbroken_cascades() {
+    for engine in [Engine::Mariadb, Engine::Mysql] {
+        let Some(it) = Deployment::start(engine, Setup::SharedPublication, &["purged"]).await else { continue };
+        purges::unbroken_cascades_leave_no_orphan(it.case("purged")).await;
+    }
 }
 
 on_each_engine!(a_table_that_breaks_holds_up_only_itself);
