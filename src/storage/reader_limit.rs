@@ -7,8 +7,8 @@ use parking_lot::{Condvar, Mutex};
 
 /// The expected size of the values that all threads read at one time.
 const READING_BYTES_MAX: usize = 8 << 20;
-/// After each read of smaller values, the expected size loses one of this many parts.
-const DECAY_PART: usize = 4;
+/// After each read of smaller values, the expected size shrinks by itself divided by this number.
+const DECAY_DIVISOR: usize = 4;
 
 /// Limits the threads that read at once.
 pub(crate) struct ReaderLimit {
@@ -40,7 +40,7 @@ impl ReaderLimit {
         ReaderLimit { readers: Mutex::new(Readers { active: 0, value_bytes: 0 }), has_place: Condvar::new() }
     }
 
-    /// Blocks the thread until it may read. A wait before the thread starts would go by an outdated size.
+    /// Blocks the thread until it may read. The check runs on the thread, so that it uses the newest expected size.
     pub(crate) fn enter(&self) -> ReaderPlace<'_> {
         let mut readers = self.readers.lock();
         self.has_place.wait_while(&mut readers, |readers| !readers.has_place());
@@ -65,7 +65,7 @@ impl Drop for ReaderPlace<'_> {
     fn drop(&mut self) {
         let mut readers = self.limit.readers.lock();
         readers.active -= 1;
-        readers.value_bytes = self.largest_bytes.max(readers.value_bytes - readers.value_bytes / DECAY_PART);
+        readers.value_bytes = self.largest_bytes.max(readers.value_bytes - readers.value_bytes / DECAY_DIVISOR);
         self.limit.has_place.notify_one();
     }
 }

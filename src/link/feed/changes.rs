@@ -176,7 +176,7 @@ impl FeedWriter<'_> {
         let edit = self.origins.edit(value, table, document, true);
         let is_of_another_table = document.is_none() && value.is_some() && edit.value.as_ref() == value;
         if !is_of_another_table {
-            // The log also removes a key when it changes. It has a cascade of its own for each real deletion.
+            // This may be only a change of the key. If the row is deleted, a separate event announces its cascade.
             self.note_replaced(stored, key, false);
             self.push(key.clone(), edit);
         }
@@ -197,7 +197,7 @@ impl FeedWriter<'_> {
 
         // A changed key needs a look-up: after a restart, the document under its former key may be newer than this event.
         let is_same_key = old.is_none();
-        let is_current = is_same_key && self.position.plan.is_complete() && !self.doubts.cover(table, key);
+        let is_current = is_same_key && self.position.plan.is_complete() && !self.doubts.cover(table, key, &row.kept);
         let earlier = self.value(stored, key).filter(|value| self.origins.holders(Some(value)).first() == Some(&table));
         if let Some(Ok(filled)) = earlier.filter(|_| is_current).map(|earlier| with_kept(document, &row.kept, earlier))
         {
@@ -206,8 +206,9 @@ impl FeedWriter<'_> {
             return true;
         }
 
+        let unchanged = if is_same_key { &row.kept[..] } else { &[] };
         match self.schemas[table].as_ref().and_then(|schema| only_fields(document, &schema.primary)) {
-            Some(primary_key) => self.doubts.raise_row(table, key, primary_key),
+            Some(primary_key) => self.doubts.raise_row(table, key, primary_key, unchanged),
             None => self.doubts.raise_table(table),
         }
         self.position.plan.doubted.set(table, true);

@@ -122,18 +122,23 @@ impl Cutter {
     }
 }
 
-/// Gives the tables of a new link a cut before their first rows, so that existing views show no part of the copy.
+/// Gives the new tables of a link a cut before their first rows, so that existing views show no part of the copy.
 pub async fn cut_before_first_copy(client: &Client, writers: &mut [FeedWriter<'_>]) -> Result<(), Failure> {
     let is_new = |FeedWriter { position: FeedPosition { plan, .. }, sources, .. }: &FeedWriter<'_>| {
         sources.servers.have_tables() && plan.is_first && plan.counts.rows == 0 && plan.cut == Timestamp::ZERO
     };
-    if !writers.iter().all(is_new) || !writers.iter().any(|writer| writer.ranges.needs_cuts) {
+    let viewed = Vec::from_iter(writers.iter_mut().filter(|writer| writer.ranges.needs_cuts));
+    let (new, running): (Vec<_>, Vec<_>) = viewed.into_iter().partition(|writer| is_new(writer));
+
+    // The views also read the running tables at this cut.
+    let cursors = Vec::from_iter(running.iter().flat_map(|writer| cursors_of(writer)));
+    if new.is_empty() || !are_whole(&cursors) {
         return Ok(());
     }
 
-    let viewed = Vec::from_iter(writers.iter_mut().filter(|writer| writer.ranges.needs_cuts));
-    let version = client.snapshot(&Vec::from_iter(viewed.iter().map(|writer| writer.table.name()))).await?;
-    for writer in viewed {
+    let names = Vec::from_iter(new.iter().chain(&running).map(|writer| writer.table.name()));
+    let version = client.snapshot(&names).await?;
+    for writer in new {
         writer.position.plan.cut = version;
         writer.ranges.cut = Some(TableCut { version, ..TableCut::default() });
         writer.flush_all().await?;
@@ -180,7 +185,7 @@ impl CutSchedule {
 #[derive(Default)]
 struct TableSurvey {
     tables: Vec<SurveyedTable>,
-    /// For each table, the cursors that all ranges have, and those that some range has. They differ after a restart.
+    /// The [`cursors_of`] each table.
     cursors: Vec<Vec<Cursor>>,
     /// Whether a table needs a new cut, or must learn that it misses one.
     has_changed: bool,
@@ -214,9 +219,7 @@ impl TableSurvey {
             let table = SurveyedTable::of(&writer);
             let position = &writer.position;
 
-            survey.cursors.push(position.cursors.clone());
-            let in_some_range = position.cursors.iter().zip(&writer.ahead).map(|(all, some)| all.union(some));
-            survey.cursors.push(in_some_range.collect());
+            survey.cursors.extend(cursors_of(&writer));
             survey.has_changed |= cut.batches != table.is_whole.then_some(table.batches);
             survey.has_doubts |= position.plan.is_complete() && !position.plan.doubted.is_empty();
             survey.tables.push(table);
@@ -256,6 +259,12 @@ impl SurveyedTable {
             earlier => earlier,
         }
     }
+}
+
+/// The cursors that all ranges of a table have, and those that some range has. They differ after a restart.
+fn cursors_of(writer: &FeedWriter<'_>) -> [Vec<Cursor>; 2] {
+    let in_all = &writer.position.cursors;
+    [in_all.clone(), in_all.iter().zip(&writer.ahead).map(|(all, some)| all.union(some)).collect()]
 }
 
 /// Whether all lists have the same transactions of each server, and no part of another one.

@@ -29,13 +29,23 @@ pub struct DoubtList {
     pub references: BTreeMap<usize, References>,
     /// The foreign keys whose deleted parents another table of the link will name, each with the table of the children.
     pub ancestors: BTreeMap<Arc<ParentKey>, usize>,
-    /// Single rows by table and key, each with a document that has its primary key.
-    pub rows: BTreeMap<(usize, Bytes), Bytes>,
+    /// Single rows by table and key.
+    pub rows: BTreeMap<(usize, Bytes), DoubtedRow>,
     /// The number of rows that the logs had changed before the first of these cascades.
     pub changes_before: Option<u64>,
     /// The number of doubts so far, including these.
     raised: u64,
     bytes: usize,
+}
+
+/// A row whose last changes the table lacks.
+#[derive(Clone)]
+pub struct DoubtedRow {
+    /// A document that has its primary key.
+    pub primary_key: Bytes,
+    /// The fields that the previous inquiry reads, and that no change has touched since. Once that inquiry has ended,
+    /// they complete the next change. A row that changes during each inquiry would otherwise always stay in doubt.
+    valid_fields: Vec<String>,
 }
 
 /// The doubts about one table of Trivet.
@@ -92,10 +102,18 @@ impl Doubts {
         }
     }
 
-    /// Doubts one row.
-    pub fn raise_row(&mut self, table: usize, key: &Bytes, primary_key: Bytes) {
-        if self.admit(table, key.len() + primary_key.len()) {
-            self.waiting.rows.insert((table, key.clone()), primary_key);
+    /// Doubts one row, because the table skips a change that has left these fields unchanged.
+    pub fn raise_row(&mut self, table: usize, key: &Bytes, primary_key: Bytes, unchanged: &[String]) {
+        let row = (table, key.clone());
+        let is_valid = |field: &&String| match self.waiting.rows.get(&row) {
+            Some(earlier) => earlier.valid_fields.contains(field),
+            None => self.running.rows.contains_key(&row),
+        };
+        let valid_fields = Vec::from_iter(unchanged.iter().filter(is_valid).cloned());
+
+        let field_bytes: usize = valid_fields.iter().map(String::len).sum();
+        if self.admit(table, key.len() + primary_key.len() + field_bytes) {
+            self.waiting.rows.insert(row, DoubtedRow { primary_key, valid_fields });
         }
     }
 
@@ -118,9 +136,12 @@ impl Doubts {
         }
     }
 
-    /// Whether the stored document of a key may lack an earlier change of the row.
-    pub fn cover(&self, table: usize, key: &Bytes) -> bool {
-        let covers = |list: &DoubtList| list.tables.contains(table) || list.rows.contains_key(&(table, key.clone()));
+    /// Whether the stored document of a key may lack an earlier change of these fields.
+    pub fn cover(&self, table: usize, key: &Bytes, fields: &[String]) -> bool {
+        let lacks_field = |row: &DoubtedRow| !fields.iter().all(|field| row.valid_fields.contains(field));
+        let covers = |list: &DoubtList| {
+            list.tables.contains(table) || list.rows.get(&(table, key.clone())).is_some_and(lacks_field)
+        };
         self.are_open() && (covers(&self.waiting) || covers(&self.running))
     }
 
@@ -176,22 +197,40 @@ mod tests {
     #[test]
     fn an_inquiry_resolves_only_the_doubts_before_it_and_an_interrupted_one_none() {
         let key = Bytes::from_static(b"k");
+        let text = ["text".to_owned()];
         let mut doubts = Doubts::default();
-        doubts.raise_row(0, &key, Bytes::new());
+        doubts.raise_row(0, &key, Bytes::new(), &[]);
         doubts.begin();
         doubts.raise_table(1);
         assert_eq!(doubts.begin().rows.len(), 1);
-        assert!(doubts.cover(0, &key) && !doubts.have_resolved(1));
+        assert!(doubts.cover(0, &key, &text) && !doubts.have_resolved(1));
 
         doubts.end();
-        assert!(doubts.have_resolved(1) && doubts.are_open() && !doubts.cover(0, &key));
+        assert!(doubts.have_resolved(1) && doubts.are_open() && !doubts.cover(0, &key, &text));
         assert_eq!(doubts.tables().iter().collect::<Vec<_>>(), [1]);
+    }
+
+    #[test]
+    fn a_row_that_changes_during_its_inquiry_gets_its_untouched_fields_from_it() {
+        let key = Bytes::from_static(b"k");
+        let both = ["text", "photo"].map(String::from);
+        let text = &both[..1];
+        let mut doubts = Doubts::default();
+        doubts.raise_row(0, &key, Bytes::new(), &both);
+        doubts.begin();
+        doubts.raise_row(0, &key, Bytes::new(), text);
+        doubts.raise_row(0, &key, Bytes::new(), &both);
+        assert!(doubts.cover(0, &key, text));
+
+        doubts.end();
+        doubts.begin();
+        assert!(!doubts.cover(0, &key, text) && doubts.cover(0, &key, &both));
     }
 
     #[test]
     fn too_many_doubts_become_one_about_their_table() {
         let mut doubts = Doubts::default();
-        (0..100_000).for_each(|number| doubts.raise_row(3, &number.to_string().into(), Bytes::new()));
+        (0..100_000).for_each(|number| doubts.raise_row(3, &number.to_string().into(), Bytes::new(), &[]));
         let list = doubts.begin();
         assert!(list.tables.contains(3) && list.rows.len() <= DOUBT_BYTES_MAX / DOUBT_OVERHEAD_BYTES + 1);
     }

@@ -13,7 +13,7 @@ use trivet_client::bulk::PageReader;
 
 use super::budget::{DocumentBudget, slice_rows};
 use super::compare::{KeyProbe, RowFinding};
-use super::doubts::DoubtList;
+use super::doubts::{DoubtList, DoubtedRow};
 use super::feeder::{Feeder, StartedLink};
 use super::position::{SweepStep, SweepTally, TableSet};
 use super::references::References;
@@ -49,10 +49,10 @@ pub async fn inquire(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<bool
     let mut inquiry = Inquiry { feeder, doubts: &doubts, budget: &link.inquiry_budget, tally: SweepTally::default() };
 
     let rows = doubts.rows.iter().filter(|((table, _), _)| !doubts.tables.contains(*table));
-    let probe = |((table, key), document): (&(usize, Bytes), &Bytes)| KeyProbe {
+    let probe = |((table, key), row): (&(usize, Bytes), &DoubtedRow)| KeyProbe {
         table: Some(*table),
         key: key.clone(),
-        document: document.clone(),
+        document: row.primary_key.clone(),
     };
     if !inquiry.look_up(rows.map(probe).collect()).await? {
         return Ok(false);
@@ -117,7 +117,9 @@ impl<'a, 'link> Inquiry<'a, 'link> {
 
             let mut round = SweepRound::begin(self.feeder).await?;
             round.look_up(slice.clone()).await?;
-            round.needs_logs = !self.has_expected(&round, &slice).await;
+            if self.has_expected(&round, &slice).await {
+                round.only_confirm_cascades();
+            }
             if !self.write(round).await? {
                 return Ok(false);
             }
@@ -135,7 +137,7 @@ impl<'a, 'link> Inquiry<'a, 'link> {
 
         let is_expected = |RowFinding { table, key, value }: &RowFinding| {
             let Some(&document) = stored.get(key.as_bytes()) else { return false };
-            let is_child = self.doubts.references.get(table).is_some_and(|parents| parents.delete(document));
+            let is_child = self.doubts.references.get(table).is_some_and(|parents| parents.imply_deletion(document));
             let is_deleted = is_child && !changed.contains(*table, key.as_bytes());
             let expected = (!is_deleted).then(|| document.clone());
             writer.origins.holders(Some(document)) == [*table] && *value == Ok(expected)

@@ -27,6 +27,8 @@ use crate::source::Cursor;
 const MARK_EVERY: Duration = Duration::from_millis(200);
 /// Maximum number of marks that wait for their ends. Beyond that, every second one is dropped.
 const WAITING_MAX: usize = 64;
+/// A table loses its marks if its first cut takes longer. A new view would otherwise soon stop waiting for that cut.
+const UNCUT_MAX: Duration = Duration::from_secs(2);
 /// The pause after reading the schemas is this many times as long as the read, up to the maximum.
 const DESCRIBE_PAUSE_FACTOR: u32 = 50;
 /// The same factor if the logs omit changes of schemas. Each mark then needs a read of the schemas.
@@ -59,6 +61,8 @@ struct TableMarks {
     fed: Timestamp,
     /// The version of its feeds before the last read of the schemas. `link wait` also covers changes of columns.
     described: Timestamp,
+    /// Since when the table has waited for its first cut.
+    uncut_since: Option<Instant>,
     /// The start of the running comparison of tables with unlogged changes.
     comparing_since: Option<Instant>,
     /// The earliest start of the next one.
@@ -213,7 +217,7 @@ fn note_holding(
 
 /// Feeds all ranges of a table with its cut, and with the newest marks that hold.
 async fn send(link: &StartedLink<'_>, feeder: &Feeder<'_>, marks: &mut TableMarks) -> Result<SentFeeds, Failure> {
-    let TableMarks { waiting, described, .. } = marks;
+    let TableMarks { waiting, described, uncut_since, .. } = marks;
     let mut writer = feeder.writer.lock().await;
     note_holding(link, feeder, &writer, waiting);
 
@@ -226,9 +230,10 @@ async fn send(link: &StartedLink<'_>, feeder: &Feeder<'_>, marks: &mut TableMark
         writer.position.plan.whole_since = Timestamp::ZERO;
     }
 
-    // A new view waits only briefly for the first cut of a table, unless that table has no mark.
-    let is_copied = !writer.is_whole() || writer.doubts.cover_a_table();
-    writer.batch.removes_marks |= gets_cuts && is_copied && writer.position.plan.cut == Timestamp::ZERO;
+    let now = link.context.clock.now();
+    let lacks_cut = gets_cuts && writer.position.plan.cut == Timestamp::ZERO;
+    *uncut_since = lacks_cut.then(|| uncut_since.unwrap_or(now));
+    writer.batch.removes_marks |= uncut_since.is_some_and(|since| now >= since + UNCUT_MAX);
 
     let is_in = |mark: &PendingMark, cut: TableCut| mark.batches <= cut.batches && mark.renewals < cut.renewals;
     let is_described = |mark: &PendingMark| link.servers.log_schema_changes() || mark.newest <= *described;

@@ -11,9 +11,10 @@ use trivet_base::runtime::{Instant, sleep};
 use super::feeder::StartedLink;
 use crate::context::Failure;
 
-/// The longest pause. It delays all tables of the link.
-const PAUSE_MAX: Duration = Duration::from_millis(500);
-/// How long the logs flow after a pause that was too short.
+/// The timeout of a pause, which delays all tables of the link. It doubles after each pause that times out.
+const TIMEOUT_FIRST: Duration = Duration::from_millis(500);
+const DOUBLINGS_MAX: u32 = 3;
+/// How long the logs flow after a pause that has timed out.
 const FLOW_MIN: Duration = Duration::from_secs(1);
 /// How often a pause checks the inquiries.
 const POLL_EVERY: Duration = Duration::from_millis(5);
@@ -23,6 +24,8 @@ const POLL_EVERY: Duration = Duration::from_millis(5);
 pub struct StreamPauses {
     /// The earliest start of the next pause.
     not_before: Option<Instant>,
+    /// How often the timeout has doubled.
+    doublings: u32,
 }
 
 /// The inquiries of the tables that get cuts. Later variants outweigh earlier ones.
@@ -34,7 +37,7 @@ enum InquiryState {
 }
 
 impl StreamPauses {
-    /// Call this after a batch with a cascade. If a cut already waits for doubts, it waits too, and takes that cut.
+    /// Call this after a batch with a cascade. If a cut already waits for doubts, the stream pauses and takes that cut.
     pub async fn after_cascade(&mut self, link: &StartedLink<'_>) -> Result<(), Failure> {
         let clock = &link.context.clock;
         let began = clock.now();
@@ -42,7 +45,13 @@ impl StreamPauses {
             return Ok(());
         }
 
-        while clock.now() < began + PAUSE_MAX {
+        // After a calm time, an earlier timeout says nothing about this pause.
+        let timeout_max = TIMEOUT_FIRST * (1 << DOUBLINGS_MAX);
+        if self.not_before.is_some_and(|earliest| began > earliest + timeout_max) {
+            self.doublings = 0;
+        }
+
+        while clock.now() < began + TIMEOUT_FIRST * (1 << self.doublings) {
             match inquiry_state(link).await {
                 InquiryState::Ended => return link.cut_now().await,
                 InquiryState::NeedsLog => return Ok(()),
@@ -50,6 +59,7 @@ impl StreamPauses {
             }
         }
         self.not_before = Some(clock.now() + FLOW_MIN);
+        self.doublings = DOUBLINGS_MAX.min(self.doublings + 1);
         Ok(())
     }
 }

@@ -21,7 +21,7 @@ const UNKNOWN: &str = "\0";
 #[derive(Clone, Default)]
 pub struct References(BTreeMap<ForeignKey, Parents>);
 
-/// The values of each parent, and whether its children are certainly deleted.
+/// The values of each parent, and whether it has deleted its children.
 pub type Parents = BTreeMap<Vec<String>, bool>;
 
 /// The columns of a foreign key in its child table, and whether their values are exact.
@@ -54,8 +54,8 @@ impl References {
         self.0.iter().any(|(key, parents)| values_of(document, key).is_none_or(|values| parents.contains_key(&values)))
     }
 
-    /// Whether a document refers to a parent whose children are certainly deleted.
-    pub fn delete(&self, document: &[u8]) -> bool {
+    /// Whether a document refers to a parent that has deleted its children.
+    pub fn imply_deletion(&self, document: &[u8]) -> bool {
         self.0.iter().any(|(key, parents)| values_of(document, key).is_some_and(|it| parents.get(&it) == Some(&true)))
     }
 
@@ -138,7 +138,7 @@ mod tests {
             (r#"{"order":"abc"}"#, false, false),
             (r#"{"order":null}"#, false, false),
         ] {
-            assert_eq!(references.delete(document.as_bytes()), is_deleted, "{document}");
+            assert_eq!(references.imply_deletion(document.as_bytes()), is_deleted, "{document}");
             assert_eq!(references.may_match(document.as_bytes()), may_match, "{document}");
         }
         assert!(of(r#""é""#, false).is_none());

@@ -5,7 +5,9 @@
 //! 3. Ask the source for the end of its log. The sweep compares when the log is applied up to there.
 //!
 //! If a key then has no version after the snapshot, its row has not changed between steps 1 and 3. So the row that was
-//! read is the one that the table must have. A caller that knows this for another reason can omit step 3.
+//! read is the one that the table must have.
+//!
+//! A deletion that an applied cascade implies needs no step 3.
 
 use std::collections::{HashMap, HashSet};
 
@@ -40,8 +42,8 @@ pub struct SweepRound<'a, 'link> {
     pub findings: Vec<RowFinding>,
     /// The keys that their tables cannot look up.
     pub unknown: Vec<(usize, SourceKey)>,
-    /// Whether the findings may be ahead of the applied logs.
-    pub needs_logs: bool,
+    /// Whether [`SweepRound::write`] waits for the logs.
+    needs_logs: bool,
     /// The number of Trivet's keys that it has looked up.
     checked: u64,
 }
@@ -112,6 +114,12 @@ impl<'a, 'link> SweepRound<'a, 'link> {
             self.look_up(probes).await?;
         }
         Ok(Some(corrected))
+    }
+
+    /// Makes the round write only its deletions, without waiting for the logs. Applied cascades must imply them all.
+    pub fn only_confirm_cascades(&mut self) {
+        self.findings.retain(|finding| finding.value == Ok(None));
+        self.needs_logs = false;
     }
 
     /// Forgets the bad rows that the logs have changed since the snapshot, because the logs decide on their dead letters.

@@ -72,11 +72,9 @@ enum DueWork {
 pub async fn keep_sweeping(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<Infallible, Failure> {
     let mut slow_until = link.context.clock.now();
     loop {
-        let is_doubted = {
-            let writer = feeder.writer.lock().await;
-            writer.doubts.are_open() && writer.position.plan.is_complete()
-        };
-        if is_doubted && !has_succeeded(link, feeder, inquire(link, feeder).await.map(drop), true).await? {
+        if needs_inquiry(feeder).await
+            && !has_succeeded(link, feeder, inquire(link, feeder).await.map(drop), true).await?
+        {
             continue;
         }
 
@@ -84,6 +82,11 @@ pub async fn keep_sweeping(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Resul
         let is_awaited = !matches!(work, DueWork::Sweep(SweepKind::Regular));
         has_succeeded(link, feeder, perform(link, feeder, work, &mut slow_until).await, is_awaited).await?;
     }
+}
+
+async fn needs_inquiry(feeder: &Feeder<'_>) -> bool {
+    let writer = feeder.writer.lock().await;
+    writer.doubts.are_open() && writer.position.plan.is_complete()
 }
 
 /// Pauses after a failure of the table. That failure is only a warning unless somebody waits for the work.
@@ -135,6 +138,7 @@ async fn perform(
         }
         DueWork::Sweep(kind) => sweep(link, feeder, kind).await?,
         DueWork::Verification => verify(link, feeder).await?,
+        DueWork::Nothing if needs_inquiry(feeder).await && link.cutter.awaits_inquiry().await => {}
         DueWork::Nothing => sleep(IDLE_EVERY).await,
     }
     Ok(())

@@ -15,7 +15,7 @@ pub struct Description {
     pub oid: u32,
     /// Its quoted name with its schema.
     pub name: String,
-    /// The files of its rows. The storage in `schema` keeps naming earlier files if these have the same values.
+    /// The files of its rows. The storage in `schema` ignores a rewrite that is known to have kept all values.
     pub files: String,
     /// The oldest transaction that was running during this description.
     pub oldest_running: u64,

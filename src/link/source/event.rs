@@ -92,7 +92,7 @@ pub struct Reference {
     pub values: Vec<String>,
     /// Whether every child has exactly this JSON. False for texts, because a collation makes different ones equal.
     pub is_exact: bool,
-    /// Whether the parent is certainly deleted, and its children with it.
+    /// Whether the parent was deleted under `ON DELETE CASCADE`. Otherwise its children may only have changed.
     pub deletes_children: bool,
 }
 

@@ -303,7 +303,7 @@ impl Routing {
             let reason = error.reason;
             let pause = self.retry_or_fail(&mut state, error, &descriptor, policy, &context)?;
             let wait = Box::pin(self.wait_before_retry(&mut state, &entry, anchor, &descriptor, reason, pause));
-            waiting(Wait::Leader, wait).await;
+            waiting(if reason == Reason::DiskFull { Wait::Disk } else { Wait::Leader }, wait).await;
 
             // The name or the range may have changed meanwhile.
             if let Err(error) = self.refresh_entry(&mut entry, table.name, anchor, &descriptor, policy) {

@@ -63,7 +63,8 @@ impl SourceCuts {
                 && answers.iter().any(|it| it.claimed_at.is_some() && it.source_age.is_unmarked())
             {
                 let table = &table.descriptor.name;
-                let text = format!("the link {name} is still copying {table}: see `trivet link describe {name}`");
+                let text =
+                    format!("the link {name} has not finished copying {table}: see `trivet link describe {name}`");
                 obstacle = Some(Error::new(Reason::SourceBehind, text));
             }
 
