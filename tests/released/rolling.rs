@@ -81,7 +81,7 @@ async fn roll(released: &Path, nodes: u64) {
     }
 
     for table in ["t", "orders"] {
-        cluster.gathered(table).await;
+        carried(&cluster, table).await;
     }
     // Pause the balancer. From here on, only the test moves replicas and leaders.
     by_release(&cluster, &["cluster", "pause"]);
@@ -190,13 +190,25 @@ async fn finish_upgrade(cluster: &mut Cluster, released: &Path, current: &Path, 
     assert!(refused.code != 0 && refused.said().contains("start the node with a newer build"), "{refused:?}");
 }
 
-/// Resumes balancing, waits until all shards of the test table share a carrier, and restarts each node.
+/// Resumes balancing, waits until the shards of the test table have their carriers, and restarts three nodes.
 async fn gather(cluster: &mut Cluster, current: &Path) {
     cluster.trivet(&["cluster", "resume"]).ok();
-    cluster.gathered("t").await;
-    for id in cluster.ids() {
+    carried(cluster, "t").await;
+    for id in 1..=3 {
         restart(cluster, id, current).await;
     }
+}
+
+/// Waits until each shard of a table has a carrier. On three nodes, they all share one.
+async fn carried(cluster: &Cluster, table: &str) {
+    if cluster.ids().len() == 3 {
+        cluster.gathered(table).await;
+    }
+    eventually("each shard has a carrier", || async {
+        let shards = cluster.shards(table).await;
+        if shards.iter().all(|shard| shard.carrier.is_some()) { Ok(()) } else { Err(shards) }
+    })
+    .await;
 }
 
 /// Stops a node, starts it with this binary, and waits until the cluster is healthy.
