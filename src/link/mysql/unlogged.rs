@@ -35,6 +35,9 @@ const SETTLE_SECONDS: u32 = 2;
 /// The pauses between the reads of creation times are on average this many times as long as the reads, up to the maximum.
 const PAUSE_FACTOR: u32 = 50;
 const PAUSE_MAX: Duration = Duration::from_secs(10);
+/// How long a finding waits for a statement that explains it. The server logs `OPTIMIZE TABLE` only after the rebuilt
+/// table has become visible.
+const STATEMENT_WAIT: Duration = Duration::from_millis(500);
 /// Maximum number of findings that wait for the log. Further ones join the last.
 const FINDINGS_MAX: usize = 16;
 
@@ -66,6 +69,7 @@ pub struct UnloggedChange {
     pub span: Span,
     /// The end of the log after the signs were read.
     after: Cursor,
+    found_at: Instant,
 }
 
 impl UnloggedChange {
@@ -136,16 +140,23 @@ impl UnloggedWatch {
         let mut end = server.end().await?;
         if covers_all || !created.is_empty() {
             state.count += 1;
-            self.add(UnloggedChange { created, covers_all, span: state.span(), after: end.clone() });
+            let found_at = catalog.scope.context.clock.now();
+            self.add(UnloggedChange { created, covers_all, span: state.span(), after: end.clone(), found_at });
         }
         end.add(&state.span());
         Ok(end)
     }
 
-    /// The next finding, if this part of the log has all events before it.
-    pub fn take(&self, read: &Cursor) -> Option<UnloggedChange> {
+    /// The next finding, if this part of the log has all events before it. `explains` says whether a statement so far
+    /// accounts for a table's creation time. Each further finding and each heartbeat causes another call.
+    pub fn take(&self, read: &Cursor, now: Instant, explains: impl Fn(usize, u32) -> bool) -> Option<UnloggedChange> {
         let mut findings = self.findings.lock();
-        findings.front().filter(|finding| read.includes(&finding.after))?;
+        let next = findings.front().filter(|finding| read.includes(&finding.after))?;
+
+        let is_explained = next.created.iter().all(|(table, second)| explains(*table, *second));
+        if !is_explained && now < next.found_at + STATEMENT_WAIT {
+            return None;
+        }
         findings.pop_front()
     }
 
@@ -231,4 +242,27 @@ async fn created_after(
         }
     }
     Ok((created, now))
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_base::runtime::Clock;
+
+    use super::*;
+
+    #[test]
+    fn a_finding_waits_briefly_for_the_statement_that_explains_it() {
+        let found_at = Clock::system().now();
+        for (waited, is_explained, is_taken) in
+            [(Duration::ZERO, false, false), (Duration::ZERO, true, true), (STATEMENT_WAIT, false, true)]
+        {
+            let watch = UnloggedWatch::default();
+            let span = Span::until(&FINDINGS.into(), Point(1, 0));
+            let after = Cursor::default();
+            watch.add(UnloggedChange { created: [(0, 7)].into(), covers_all: false, span, after, found_at });
+
+            let taken = watch.take(&Cursor::default(), found_at + waited, |_, _| is_explained);
+            assert_eq!(taken.is_some(), is_taken, "after {waited:?}");
+        }
+    }
 }

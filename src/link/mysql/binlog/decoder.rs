@@ -191,12 +191,17 @@ impl BinlogDecoder {
         Ok(())
     }
 
+    /// Whether a logged statement accounts for the creation time of a table.
+    pub fn explains(&self, table: usize, second: u32) -> bool {
+        // The two times come from different readings of the clock.
+        self.touched.get(&table).is_some_and(|ended| second <= ended.saturating_add(1))
+    }
+
     /// Doubts the tables of a finding that no logged statement explains.
     pub fn add_finding(&mut self, finding: UnloggedChange) {
         let mut doubted = BTreeSet::new();
         for (&table, &second) in &finding.created {
-            // The two times come from different readings of the clock.
-            if self.touched.get(&table).is_none_or(|ended| second > ended.saturating_add(1)) {
+            if !self.explains(table, second) {
                 doubted.insert(table);
                 self.outdated.unlogged.insert(table);
                 self.outdated.keys.insert(self.scope.tables[table].clone());

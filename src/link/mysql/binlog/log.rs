@@ -144,7 +144,9 @@ impl Binlog {
             if let Some(failure) = &self.failure {
                 return Err(failure.clone());
             }
-            if let Some(finding) = self.watch.take(&self.read) {
+            let now = self.catalog.scope.context.clock.now();
+            let explains = |table, second| self.decoder.explains(table, second);
+            if let Some(finding) = self.watch.take(&self.read, now, explains) {
                 self.decoder.add_finding(finding);
             }
 
