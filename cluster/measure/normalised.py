@@ -136,7 +136,10 @@ class NormalisedShop:
 
         results.note(f"{view} over {self.data.orders:,} orders was READY after {time.monotonic() - began:.0f} s, "
                      f"and took {counts['cpu_us'] / 1e6:.0f} s of processor time.")
-        self.store.wait_for_carriers()
+
+        # A long build can keep a carrier busy. The balancer then spreads its shards, and leaves them apart for a while.
+        if remark := self.store.cluster.wait_for_carriers():
+            results.note(f"After that build, {remark}.")
 
     def bench(self, view: str, seconds: float, *arguments: str) -> Any:
         """The report of `trivet bench shop`. Exits if a page has a partial order."""
