@@ -132,6 +132,7 @@ fn description(partitions: &[(u32, bool)]) -> Description {
     };
     let table = serde_json::json!({
         "oid": 1, "name": "shop.t", "kind": "p", "hides_rows": false, "primary": ["id"], "is_deferrable": false,
+        "oldest_running": 700,
         "operator_schemas": "", "version": "1", "released_version": "60 5 6 61",
         "columns": [column("id", 1), column("v", 2)],
         "parts": Vec::from_iter([(1, false)].iter().chain(partitions).map(part)),
