@@ -43,8 +43,8 @@ pub struct DoubtList {
 pub struct DoubtedRow {
     /// A document that has its primary key.
     pub primary_key: Bytes,
-    /// The fields that the previous inquiry reads, and that no change has touched since. Once that inquiry has ended,
-    /// they complete the next change. A row that changes during each inquiry would otherwise always stay in doubt.
+    /// The fields that no change has touched since the previous inquiry began. After that inquiry, their stored values
+    /// are right, so the link can use them for a change that omits them. Otherwise a hot row would stay in doubt.
     valid_fields: Vec<String>,
 }
 

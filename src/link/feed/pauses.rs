@@ -28,7 +28,7 @@ pub struct StreamPauses {
     doublings: u32,
 }
 
-/// The inquiries of the tables that get cuts. Later variants outweigh earlier ones.
+/// The state of a table's inquiry. The state of the link is the maximum over its tables that get cuts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum InquiryState {
     Ended,

@@ -30,7 +30,7 @@ pub async fn views_show_no_part_of_the_first_copy(case: Case<'_>) {
     assert_eq!(case.fresh_documents("@_later").await, case.fresh_documents("@_pages").await);
 }
 
-/// The table has had marks, but no view with cuts.
+/// The first view with cuts is created while the link copies the items a second time.
 pub async fn a_first_view_waits_for_a_later_copy(case: Case<'_>) {
     case.run("view drop @_pages --yes").ok();
     case.wait();

@@ -10,7 +10,7 @@ const FOREIGN_KEYS: &str = "
     DELETE FROM @_coupons;
     ALTER TABLE @_items ADD FOREIGN KEY (order_id) REFERENCES @_orders (id) ON DELETE CASCADE;
     ALTER TABLE @_coupons ADD FOREIGN KEY (shop) REFERENCES @_items (id) ON DELETE CASCADE";
-/// Lists the children, each with its parent.
+/// A view of each item with its order, and of each coupon with its item.
 const CHILDREN: &str = "name = '@_children'\nkind = 'rekeyed'\nshards = 1\nwhole_transactions = true\n\
     [[sources]]\ntable = '@_items'\npartition_by = 'size'\norder_by = ['id']\n\
     join.parent = { table = '@_orders', on = { id = 'order_id' } }\n\
