@@ -4,7 +4,7 @@
 //!
 //! - `entry_point`: `(table, Request) -> Response`. It answers a request from a local replica, or forwards it
 //!   to a node that can answer.
-//! - `routing`: makes the attempts for one request, and chooses the error if all of them fail.
+//! - `routing`: makes the attempts for one request; `route_failures`: chooses the error if all of them fail.
 //! - `writing`: batches and transactions; `feeding`: the claims and feeds of links; `catalog`: confirms that the
 //!   catalog cache is current.
 //! - `names`: keeps a request away from a table that has lost its name; `beginning` and `copied_history`: refuse
@@ -52,6 +52,7 @@ mod names;
 mod newest;
 mod paging;
 mod roles;
+mod route_failures;
 mod routing;
 mod selection;
 mod source_age;

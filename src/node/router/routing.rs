@@ -4,9 +4,6 @@
 //! is the node that leads the shard. A local replica that does not lead is asked only once: if it cannot prove the
 //! required freshness, the leader is asked as if there were no local replica. The router skips a local replica whose
 //! epoch is older than the catalog's.
-//!
-//! If an attempt at a write may have taken effect, the final error says so ([`Attempts`]). `client::retry` applies the
-//! same rule to the attempts of a client.
 
 use std::collections::HashMap;
 use std::sync::{Arc, OnceLock};
@@ -15,11 +12,10 @@ use std::time::Duration;
 use parking_lot::RwLock;
 use tokio::sync::watch;
 use trivet_base::catalog::{Directory, TableEntry};
-use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, Stopwatch, Wait, random_u64, timeout_at, waiting};
 use trivet_base::types::{
-    Attempts, Error, Kind, KnownOutage, NodeId, Rank, ReadLevel, Reason, ReplicaId, Request, Response, Result,
-    ShardDescriptor, ShardId, TableId, TableRef,
+    Error, Kind, NodeId, Rank, ReadLevel, Reason, ReplicaId, Request, Response, Result, ShardDescriptor, ShardId,
+    TableId, TableRef,
 };
 use trivet_client::{Caller, Connection};
 use trivet_raft::Status;
@@ -28,6 +24,7 @@ use trivet_shard::{Served, Shard};
 
 use super::metrics;
 use super::names::{AtFence, has_lost_name, lost_name};
+use super::route_failures::RouteFailures;
 use crate::membership::Member;
 
 /// Wait between attempts. It ends early when the shard gets a new leader ([`another_leads`]) or a new range. So no time
@@ -108,37 +105,6 @@ pub enum Routed<T> {
 /// client accepts any replica.
 pub fn copies_may_answer(level: ReadLevel, any_replica: bool) -> bool {
     any_replica || level != ReadLevel::Linearizable
-}
-
-/// The failed attempts of one call, as far as they decide its final error.
-#[derive(Debug, Default)]
-struct RouteFailures {
-    attempts: Attempts,
-    /// The last refusal by a leader whose disk was full, or whose key was locked.
-    cause: Option<Error>,
-    outage: KnownOutage,
-    /// The nodes that could not be reached or could not serve, each once.
-    unanswered: Vec<NodeId>,
-}
-
-impl RouteFailures {
-    /// Records a failed attempt that is followed by another.
-    fn note(&mut self, error: &Error) {
-        self.attempts.note(error);
-        self.outage.note(error);
-        if matches!(error.reason, Reason::DiskFull | Reason::KeyLocked) {
-            self.cause = Some(error.clone());
-        }
-    }
-
-    /// The error to return when the last attempt failed with `error`.
-    fn last_word(self, error: Error) -> Error {
-        // A timeout or a missing leader at the end says less than the reason that a leader gave.
-        let says_little = matches!(error.reason, Reason::DeadlineExceeded | Reason::NoQuorum | Reason::NotLeader);
-        let error = self.cause.filter(|_| says_little).unwrap_or(error);
-        let error = if planted::is(Bug::ForgottenAttempt) { error } else { self.attempts.last_word(error) };
-        self.outage.explain(error)
-    }
 }
 
 /// What one call carries from one attempt to the next.
@@ -575,29 +541,6 @@ mod tests {
     use super::*;
     use crate::replicas::real;
 
-    fn last_word(reasons: &[Reason]) -> Reason {
-        let mut failures = RouteFailures::default();
-        let error = |reason: &Reason| Error::new(*reason, "for a test");
-        let (last, before) = reasons.split_last().expect("an attempt");
-        before.iter().for_each(|reason| failures.note(&error(reason)));
-        failures.last_word(error(last)).reason
-    }
-
-    #[test]
-    fn a_write_error_is_definite_only_if_no_attempt_can_have_taken_effect() {
-        use Reason::*;
-        for last in [NotLeader, NoQuorum, DeadlineExceeded, DiskFull, NotReady, ShardNotHere, WrongEpoch, Overloaded] {
-            assert_eq!(last_word(&[NotLeader, last]), last);
-            assert_eq!(last_word(&[ResultUndetermined, last]), ResultUndetermined, "{last:?}");
-            assert_eq!(last_word(&[ResultUndetermined, NotLeader, last]), ResultUndetermined, "{last:?}");
-        }
-        for last in [RequestExpired, ValueTooLarge, InvalidRequest, WrongCluster, Internal] {
-            assert_eq!(last_word(&[ResultUndetermined, last]), ResultUndetermined, "{last:?}");
-            assert_eq!(last_word(&[last]), last);
-        }
-        assert_eq!(last_word(&[ResultUndetermined]), ResultUndetermined);
-    }
-
     #[tokio::test(start_paused = true)]
     async fn a_request_is_retried_as_soon_as_another_replica_leads() {
         let at = |node: u64| Status { leader: Some((ReplicaId(node), NodeId(node))), ..real(1, &[1, 2, 3], &[], &[]) };
@@ -620,21 +563,5 @@ mod tests {
         sender.send_replace(unled);
         drop(sender);
         assert_eq!(waits(Some(1)).await, None, "a stopped replica does not end the wait");
-    }
-
-    #[test]
-    fn a_rejection_by_the_shard_is_definite_even_after_an_undetermined_attempt() {
-        use Reason::*;
-        assert_eq!(last_word(&[ResultUndetermined, NotAnInteger]), NotAnInteger);
-        assert_eq!(last_word(&[ResultUndetermined, RequestMismatch]), RequestMismatch);
-    }
-
-    #[test]
-    fn a_full_disk_is_reported_rather_than_a_missing_leader() {
-        use Reason::*;
-        assert_eq!(last_word(&[DiskFull, NotLeader]), DiskFull);
-        assert_eq!(last_word(&[DiskFull, DeadlineExceeded]), DiskFull);
-        assert_eq!(last_word(&[DiskFull, NotReady]), NotReady);
-        assert_eq!(last_word(&[DiskFull, ResultUndetermined, NoQuorum]), ResultUndetermined);
     }
 }

@@ -3,6 +3,7 @@
 //! Stored amounts and quantities have no sign. So an order with a negative amount becomes a credit note. An item
 //! has at least one piece, so the lines with the quantity 0 go into an own field.
 
+mod signs;
 mod values;
 
 use std::cell::{OnceCell, RefCell};
@@ -11,6 +12,7 @@ use std::collections::BTreeMap;
 use serde_json::value::RawValue;
 use trivet_client::orders::{CREDIT_FIELD, CURRENCY_FIELD, Status};
 
+use self::signs::{SignedItem, check_cancelled_totals, has_negative_prices, is_credit, sum};
 use super::mapping::{OrderMapping, Origins, REFUNDED_FIELD};
 use super::money::{self, SeenSigns};
 use super::numbers::{self, ExactDecimal};
@@ -65,14 +67,6 @@ pub struct Converter {
 struct MappedRecords<'a> {
     records: &'a [FileRecord<'a>],
     origins: &'a Origins,
-}
-
-/// An item with the signs of the file.
-struct SignedItem<'a> {
-    part: MappedRecords<'a>,
-    quantity: (i64, Value<'a>),
-    price: Option<(ExactDecimal, Value<'a>)>,
-    total: Option<ExactDecimal>,
 }
 
 /// A JSON object under construction.
@@ -511,12 +505,6 @@ impl MappedRecords<'_> {
     }
 }
 
-impl SignedItem<'_> {
-    fn is_cancelled(&self) -> bool {
-        self.quantity.0 == 0
-    }
-}
-
 impl JsonObject {
     /// Appends a field.
     pub fn add(&mut self, name: &str, json: impl ToString) {
@@ -554,56 +542,8 @@ fn check_count(records: &[FileRecord<'_>], other_file: &[FileRecord<'_>], place:
     }
 }
 
-/// A line without pieces may be a fee, or a cancelled line that has kept its total.
-fn check_cancelled_totals(items: &[SignedItem<'_>], status: Status) -> Result<(), String> {
-    let has_total = |item: &&SignedItem<'_>| item.is_cancelled() && item.total.is_some_and(|total| total.sign() != 0);
-    match items.iter().find(has_total).filter(|_| status != Status::Cancelled) {
-        Some(item) => Err(item.quantity.1.error(
-            "has a total, which may or may not count: map amount, or give an expression for quantity or items.total",
-        )),
-        None => Ok(()),
-    }
-}
-
 fn parse_items(list: &str, line: Line) -> Result<Vec<FileRecord<'_>>, String> {
     let items: Vec<&RawValue> = serde_json::from_str(list)
         .map_err(|_| format!("line {line}: items is not a JSON list: name the list with --map items=FIELD"))?;
     items.into_iter().map(|item| FileRecord::parse(item.get().as_bytes(), line)).collect()
-}
-
-fn sum(items: &[SignedItem<'_>]) -> Result<ExactDecimal, String> {
-    items.iter().try_fold(ExactDecimal::default(), |sum, item| {
-        let total = match (item.total, item.price) {
-            (Some(total), _) => Some(total),
-            (None, _) if item.is_cancelled() => Some(ExactDecimal::default()),
-            (None, Some((price, _))) => price.times(item.quantity.0),
-            (None, None) => return Err(format!("{}; or map items.total or amount", item.part.lacks("price"))),
-        };
-        let line = item.part.records[0].line;
-        total
-            .and_then(|total| sum.plus(total))
-            .ok_or_else(|| format!("line {line}: amount is too large: check the prices"))
-    })
-}
-
-/// Whether a credit note writes the prices of its goods with a minus. Its quantities may have one too.
-fn has_negative_prices(items: &[SignedItem<'_>]) -> bool {
-    let mut values = items.iter().filter_map(|item| item.price?.0.times(item.quantity.0.abs()));
-    values.try_fold(ExactDecimal::default(), ExactDecimal::plus).is_some_and(|sum| sum.sign() < 0)
-}
-
-/// Whether an order returns money or goods. Fails if its signs contradict each other.
-fn is_credit(amount: ExactDecimal, items: &[SignedItem<'_>]) -> Result<bool, String> {
-    let with_sign = |sign| items.iter().find(|item| item.quantity.0.signum() == sign).map(|item| item.quantity.1);
-    match (with_sign(-1), with_sign(1)) {
-        (None, _) => Ok(amount.sign() < 0),
-        (Some(returned), Some(sold)) => Err(returned.error(&format!(
-            "is a return, but line {} of the same order has a sale: give the returns an order id of their own",
-            sold.line
-        ))),
-        (Some(returned), None) if amount.sign() > 0 => {
-            Err(returned.error(&format!("is a return, but the amount {amount} is positive: correct one of the signs")))
-        }
-        (Some(_), None) => Ok(true),
-    }
 }
