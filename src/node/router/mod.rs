@@ -22,7 +22,7 @@
 //! - `view_cuts`: reads of a view with cuts; `fetch`: their fetched fields; `cut_scans`: one cut for all pages of a
 //!   scan.
 //! - `source_versions`: the versions that a view's next cut needs; `source_cuts`: how far links and mirrors let that
-//!   cut advance; `anchor`: the shard whose leader drives the rounds.
+//!   cut advance; `link_cuts`: the rules for links; `anchor`: the shard whose leader drives the rounds.
 //! - `source_age`: how far an answer can be behind the sources of links.
 //! - `roles`: reads in a pair of clusters; `at_cut`: reads of a mirror; `cuts`: the cuts that a node knows;
 //!   `confirming`: how the node reads them; `survey`: what a shard of the primary reports to the mirror.
@@ -45,6 +45,7 @@ mod feeding;
 mod fetch;
 mod filtering;
 mod freshness;
+mod link_cuts;
 mod local_views;
 mod lookup;
 pub mod metrics;

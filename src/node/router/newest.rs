@@ -8,7 +8,7 @@ use futures::future::{join, join_all};
 use trivet_base::keyspace::SlotRange;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Epoch, Error, NodeId, Reason, Result, ShardDescriptor, ShardId, Timestamp};
-use trivet_shard::{LocalViews, Shard, State};
+use trivet_shard::{Feeds, LocalViews, Shard, State};
 
 use super::source_age::{SourceAge, has_its_link};
 use crate::membership::Member;
@@ -65,6 +65,9 @@ pub struct NewestAnswer {
     /// The cut of the link that feeds the shard, if it is readable. It has all changes that the source age promises.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub link_cut: Option<Timestamp>,
+    /// The mark of the shard, or zero if it has none. `None` unless its link has fed it. Nodes up to 0.5.0 send none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub link_mark: Option<Timestamp>,
     /// What a local read needs, if the shard has local views.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) home: Option<HomeAnswer>,
@@ -112,8 +115,7 @@ impl NewestAnswer {
         let covering = earlier.as_ref().filter(|earlier| earlier.epoch == state.epoch).unwrap_or(&state);
         let source_age = SourceAge::measure(member, replica.id(), covering).await;
         let claimed_at = replica.claimant().map(|(_, revision)| revision);
-        let link_cut =
-            covering.feeds.cut().filter(|cut| *cut >= covering.horizon && has_its_link(member, replica.id(), covering));
+        let feeds = Some(&covering.feeds).filter(|it| it.is_fed() && has_its_link(member, covering));
         Ok(NewestAnswer {
             start: state.start.to_vec(),
             end: state.end.to_vec(),
@@ -121,7 +123,8 @@ impl NewestAnswer {
             written: Some(covering.written.last()),
             source_age,
             claimed_at,
-            link_cut,
+            link_cut: feeds.and_then(Feeds::cut).filter(|cut| *cut >= covering.horizon),
+            link_mark: feeds.map(|feeds| feeds.mark().unwrap_or_default()),
             home: HomeAnswer::of(&state),
             fence: Some(state.fence).filter(|&fence| fence != Timestamp::ZERO),
         })

@@ -29,7 +29,7 @@ pub enum SourceAge {
 impl SourceAge {
     /// The source age of a state of a local replica.
     pub(super) async fn measure(member: &Member, shard: ShardId, state: &State) -> SourceAge {
-        let Some(mark) = state.feeds.mark().filter(|_| has_its_link(member, shard, state)) else {
+        let Some(mark) = state.feeds.mark().filter(|_| has_its_link(member, state)) else {
             return SourceAge::Unmarked;
         };
 
@@ -53,10 +53,9 @@ pub(super) fn is_fed(directory: &Directory, entry: &TableEntry) -> bool {
 }
 
 /// Whether the link that has claimed a shard still feeds it. A shard keeps the mark of a dropped link.
-pub(super) fn has_its_link(member: &Member, shard: ShardId, state: &State) -> bool {
-    let directory = member.directory();
-    let link = directory.shard(shard).and_then(|shard| directory.feeding_link(shard.table));
-    link.is_some_and(|(_, row)| Some(row.id) == state.feeds.link())
+pub(super) fn has_its_link(member: &Member, state: &State) -> bool {
+    // The catalog cache may lack a shard that a split has just created, but it has the table.
+    member.directory().feeding_link(state.table).is_some_and(|(_, row)| Some(row.id) == state.feeds.link())
 }
 
 /// Learns what [`source_age`] needs for this response. `None` if it needs nothing.
@@ -76,7 +75,7 @@ pub(super) fn source_age<T>(member: &Member, served: &Served<T>, shard: ShardId)
         SourceProof::None => return None,
         SourceProof::Time(time) => time,
         SourceProof::Mark(mark) => {
-            member.replicas().get(shard).filter(|here| has_its_link(member, shard, &here.state()))?;
+            member.replicas().get(shard).filter(|here| has_its_link(member, &here.state()))?;
             member.time_of_mark(shard, served.epoch, mark)?
         }
     };

@@ -10,6 +10,7 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Error, Reason, Result, TableId, Timestamp, ViewCut};
 use trivet_shard::name_changes;
 
+use super::link_cuts::AnsweredTable;
 use super::newest::{HomeAnswer, NewestAnswer, newest_of_shards};
 use super::source_age::{SourceAge, is_fed};
 use super::source_cuts::SourceCuts;
@@ -72,7 +73,12 @@ impl SourceVersions {
         let cuts = match mirror {
             _ if !view.descriptor.has_cuts() => SourceCuts::default(),
             Some(row) => Box::pin(SourceCuts::of_mirror(member, &directory, row, &tables)).await?,
-            None => SourceCuts::of_links(member, &directory, view, &tables, &answers),
+            None => {
+                let answered = tables.iter().zip(&answers);
+                let answered =
+                    answered.map(|(table, answers)| AnsweredTable { descriptor: &table.descriptor, answers });
+                SourceCuts::of_links(&directory, view, answered, member.clock().wall_ms())
+            }
         };
 
         let mut shards = Vec::new();

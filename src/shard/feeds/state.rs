@@ -47,6 +47,11 @@ impl Feeds {
         (!self.parts.is_empty()).then_some(self.link)
     }
 
+    /// Whether a link has fed the shard since its first claim.
+    pub fn is_fed(&self) -> bool {
+        self.parts.iter().any(|part| !part.range.position.is_empty() || part.cut != Timestamp::ZERO)
+    }
+
     /// The oldest mark of the shard. `None` unless all its keys have one.
     pub fn mark(&self) -> Option<Timestamp> {
         self.parts.iter().map(|part| part.mark).min().filter(|&mark| mark != Timestamp::ZERO)

@@ -15,6 +15,7 @@ use trivet::types::{
 };
 use trivet::wire::admin::{NewView, SplitPoint};
 
+use super::commands::create_source;
 use crate::harness::{Cluster, HEALTHY_WITHIN, eventually};
 use crate::load::connect;
 use crate::shoppers::await_local_views;
@@ -22,6 +23,8 @@ use crate::spread::{create_table_with_view, listed, name_in, row_of};
 
 const TOTALS: &str = "name = 'totals'\nkind = 'aggregate'\nshards = 1\n[[sources]]\ntable = 't'\n\
                       partition_by = 'user'\n[aggregates]\nrows = 'count'\n";
+const WHOLE_OF_FED: &str =
+    "name = 'v'\nkind = 'rekeyed'\nwhole_transactions = true\n[[sources]]\ntable = 'fed'\npartition_by = 'user'";
 const HOUR: Duration = Duration::from_secs(3_600);
 const ROW: Option<Bytes> = Some(Bytes::from_static(br#"{"user":"ana"}"#));
 
@@ -215,6 +218,91 @@ async fn a_view_with_cuts_stays_at_the_cut_of_its_link() {
     assert_eq!(rows(token).await, 2);
     client.admin().change_link("in", LinkAction::Drop).await.expect("dropped");
     assert_eq!(rows(ReadLevel::Linearizable).await, 3);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_view_reads_a_table_without_a_cut_only_between_transactions() {
+    let cluster = Cluster::of(1).await;
+    cluster.create_hash_table("trivet.links", 1).await;
+    let link = create_source(&cluster, |line| cluster.trivet(&Vec::from_iter(line.split(' ')))).await;
+    cluster.gathered("fed").await;
+
+    let client = connect(&cluster).await;
+    let table = client.table("fed").within(HEALTHY_WITHIN);
+    let range = table.claim(link, 1).await.expect("claimed").ranges.remove(0);
+    let mut last = table.feed(feed_of(link, 1, &range, "fed")).await.expect("answered");
+    let empty = Feed { from: "fed".into(), ..feed_of(link, 1, &range, "fed") };
+    let mut feed = async |change: Feed| {
+        let mark = change.rows.is_empty().then_some(last.version);
+        last = table.feed(Feed { mark, ..change }).await.expect("answered");
+        assert!(last.applied);
+    };
+    let row = |key: &'static str| Feed { rows: vec![(key.into(), ROW)], ..empty.clone() };
+    let count = |within| {
+        let view = client.table("v").within(within);
+        async move { view.count(ScanBounds::Tag("ana".into())).await }
+    };
+
+    // The link is paused after a row that no mark covers.
+    feed(empty.clone()).await;
+    feed(row("a")).await;
+    client.admin().change_link("in", LinkAction::Pause).await.expect("paused");
+    client.admin().create_view(NewView::of(WHOLE_OF_FED)).await.expect("created");
+    let waits = async || {
+        let view = cluster.trivet(&["view", "describe", "v"]).err;
+        if view.contains("must run until it has taken its first cut") { Ok(()) } else { Err(view) }
+    };
+    eventually("the view waits for a cut", waits).await;
+
+    feed(empty.clone()).await;
+    assert_eq!(eventually("the view serves", || count(HEALTHY_WITHIN)).await, 1);
+
+    // The view is ready now, and its link writes a row before its first cut.
+    feed(row("b")).await;
+    count(Duration::from_secs(1)).await.expect_err("the row may be a part of a transaction");
+
+    feed(Feed { cut: Some(client.snapshot(&["fed"]).await.expect("a snapshot")), ..empty.clone() }).await;
+    assert_eq!(eventually("the view advances", || count(HEALTHY_WITHIN)).await, 2);
+
+    // A runner of version 0.4 takes no cuts, and the view follows it.
+    let mut keys = (0..).map(|number| format!("c{number}"));
+    let deadline = Instant::now() + HEALTHY_WITHIN;
+    loop {
+        feed(empty.clone()).await;
+        feed(Feed { rows: Vec::from_iter(keys.next().map(|key| (key.into(), ROW))), ..empty.clone() }).await;
+        match count(Duration::from_secs(1)).await {
+            Ok(rows) => break assert!(rows > 2),
+            Err(error) => assert!(Instant::now() < deadline, "{error}"),
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_ready_view_answers_with_its_last_rows_while_a_table_without_a_cut_is_copied() {
+    let cluster = Cluster::of(1).await;
+    cluster.create_hash_table("trivet.links", 1).await;
+    let link = create_source(&cluster, |line| cluster.trivet(&Vec::from_iter(line.split(' ')))).await;
+    cluster.gathered("fed").await;
+
+    let client = connect(&cluster).await;
+    let table = client.table("fed").within(HEALTHY_WITHIN);
+    let range = table.claim(link, 1).await.expect("claimed").ranges.remove(0);
+    let empty = Feed { from: "fed".into(), ..feed_of(link, 1, &range, "fed") };
+    let feed = async |feed: Feed| assert!(table.feed(feed).await.expect("answered").applied);
+    feed(feed_of(link, 1, &range, "fed")).await;
+
+    // A view does not wait for a paused link that has written no row.
+    client.admin().change_link("in", LinkAction::Pause).await.expect("paused");
+    client.admin().create_view(NewView::of(WHOLE_OF_FED)).await.expect("created");
+    let view = client.table("v").within(HEALTHY_WITHIN);
+    let count = || view.count(ScanBounds::Tag("ana".into()));
+    assert_eq!(eventually("the view serves", count).await, 0);
+
+    feed(Feed { rows: vec![("a".into(), ROW)], ..empty.clone() }).await;
+    assert_eq!(count().await, Ok(0));
+
+    feed(Feed { cut: Some(client.snapshot(&["fed"]).await.expect("a snapshot")), ..empty }).await;
+    assert_eq!(count().await, Ok(1));
 }
 
 #[tokio::test(flavor = "multi_thread")]

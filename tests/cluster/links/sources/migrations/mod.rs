@@ -83,9 +83,11 @@ async fn views_keep_their_cut_while_a_table_is_copied(engine: Engine) {
 
 on_each_engine!(views_without_a_cut_show_no_part_of_a_copy);
 async fn views_without_a_cut_show_no_part_of_a_copy(engine: Engine) {
-    let Some(it) = Deployment::start(engine, Setup::SharedPublication, &["first"]).await else { return };
+    let Some(it) = Deployment::start(engine, Setup::SharedPublication, &["held", "first"]).await else { return };
+    first_cuts::a_first_join_waits_for_a_held_table(it.case("held")).await;
     first_cuts::a_first_view_waits_for_a_later_copy(it.case("first")).await;
     first_cuts::views_show_no_part_of_the_first_copy(it.case("first")).await;
+    first_cuts::a_view_shows_no_part_of_an_added_table(it.case("first")).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
