@@ -136,7 +136,7 @@ impl LinkedTables<'_> {
         (!self.are_read_together(view.directory)).then(|| format!("keeps {} at an older cut", held.descriptor.name))
     }
 
-    /// Whether a view with cuts has already served from all these tables.
+    /// Whether a ready or rebuilding view with cuts reads all these tables. The runner then keeps their cuts compatible.
     fn are_read_together(&self, directory: &Directory) -> bool {
         let views = directory.tables().filter_map(|table| table.descriptor.view.as_ref());
         let mut served = views.filter(|view| view.has_cuts() && (view.ready || view.rebuilding));

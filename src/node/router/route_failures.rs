@@ -6,7 +6,7 @@
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Attempts, Error, KnownOutage, NodeId, Reason};
 
-/// The failed attempts of one call, as far as they decide its final error.
+/// What a call remembers about its failed attempts, to choose its final error.
 #[derive(Debug, Default)]
 pub(super) struct RouteFailures {
     pub attempts: Attempts,

@@ -243,7 +243,7 @@ async fn a_view_reads_a_table_without_a_cut_only_between_transactions() {
         async move { view.count(ScanBounds::Tag("ana".into())).await }
     };
 
-    // The link is paused after a row that no mark covers.
+    // The link writes a row after its last mark, and is then paused.
     feed(empty.clone()).await;
     feed(row("a")).await;
     client.admin().change_link("in", LinkAction::Pause).await.expect("paused");

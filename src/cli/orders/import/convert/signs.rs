@@ -31,7 +31,7 @@ pub(super) fn check_cancelled_totals(items: &[SignedItem<'_>], status: Status) -
     }
 }
 
-/// The amount of an order that states none.
+/// Adds up the items, for an order whose file has no amount.
 pub(super) fn sum(items: &[SignedItem<'_>]) -> Result<ExactDecimal, String> {
     items.iter().try_fold(ExactDecimal::default(), |sum, item| {
         let total = match (item.total, item.price) {
@@ -47,7 +47,7 @@ pub(super) fn sum(items: &[SignedItem<'_>]) -> Result<ExactDecimal, String> {
     })
 }
 
-/// Whether a credit note writes the prices of its goods with a minus. Its quantities may have one too.
+/// Whether the items add up to a negative amount when the signs of their quantities are ignored.
 pub(super) fn has_negative_prices(items: &[SignedItem<'_>]) -> bool {
     let mut values = items.iter().filter_map(|item| item.price?.0.times(item.quantity.0.abs()));
     values.try_fold(ExactDecimal::default(), ExactDecimal::plus).is_some_and(|sum| sum.sign() < 0)
