@@ -1,6 +1,6 @@
 # The image of a node and of the command line. From the root of the repository:
 #
-#   docker build --file cluster/container/Dockerfile --tag trivet:0.6.0 .
+#   docker build --file cluster/container/Dockerfile --tag trivet:0.7.0 .
 #
 # With `--build-context binary=DIRECTORY`, the image gets DIRECTORY/trivet, and nothing is compiled.
 

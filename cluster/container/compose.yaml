@@ -2,7 +2,7 @@
 name: trivet
 
 x-container: &container
-  image: trivet:0.6.0
+  image: trivet:0.7.0
   pull_policy: never
   read_only: true
   tmpfs: [/tmp]

@@ -9,4 +9,4 @@ resources:
   - restore.yaml
 images:
   - name: trivet
-    newTag: 0.6.0
+    newTag: 0.7.0

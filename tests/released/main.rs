@@ -9,46 +9,6 @@
 //! `tests/released/make NAME` records another release.
 #![allow(clippy::disallowed_methods, reason = "the harness runs in real time, outside of the program that it tests")]
 
-#[macro_use]
-mod macros;
-use macros::any;
-
-#[path = "1b8ff36/client.rs"]
-#[rustfmt::skip]
-mod client_1b8ff36;
-#[path = "1b8ff36/mocks.rs"]
-#[rustfmt::skip]
-mod mocks_1b8ff36;
-#[path = "7d08f7a/client.rs"]
-#[rustfmt::skip]
-mod client_7d08f7a;
-#[path = "7d08f7a/library.rs"]
-#[rustfmt::skip]
-mod library_7d08f7a;
-#[path = "7d08f7a/mocks.rs"]
-#[rustfmt::skip]
-mod mocks_7d08f7a;
-#[path = "5c46e29/client.rs"]
-#[rustfmt::skip]
-mod client_5c46e29;
-#[path = "5c46e29/library.rs"]
-#[rustfmt::skip]
-mod library_5c46e29;
-#[path = "5c46e29/mocks.rs"]
-#[rustfmt::skip]
-mod mocks_5c46e29;
-#[path = "5c46e29/projection.rs"]
-mod projection_5c46e29;
-#[path = "0e98ba8/client.rs"]
-#[rustfmt::skip]
-mod client_0e98ba8;
-#[path = "0e98ba8/library.rs"]
-#[rustfmt::skip]
-mod library_0e98ba8;
-#[path = "0e98ba8/mocks.rs"]
-#[rustfmt::skip]
-mod mocks_0e98ba8;
-
 mod archive;
 mod binary;
 mod config;
@@ -66,7 +26,6 @@ mod rolling;
 mod routes;
 mod runner;
 mod secured;
-mod services;
 mod sources;
 mod stored;
 mod workloads;

@@ -31,11 +31,13 @@ pub enum Edition {
     /// All expressions share one set of rules: a missing field, an unmatched join and a failed calculation are null. A
     /// view counts the documents that it leaves out, and its steps combine freely. Needs [`Level::VIEW_NULLS`].
     Sixth,
+    /// Expressions and aggregates give the results of SQL. Needs [`Level::SQL_RESULTS`].
+    Seventh,
 }
 
 impl Edition {
     /// Edition of new views if all nodes know it.
-    pub const NEWEST: Edition = Edition::Sixth;
+    pub const NEWEST: Edition = Edition::Seventh;
 
     /// The newest edition that a node of this version knows.
     pub fn of_version(version: &str) -> Edition {
@@ -44,13 +46,16 @@ impl Edition {
             "0.2.0" | "0.3.0" => Edition::Second,
             "0.4.0" => Edition::Fourth,
             "0.5.0" => Edition::Fifth,
+            "0.6.0" => Edition::Sixth,
             _ => Edition::NEWEST,
         }
     }
 
     /// The newest edition that a cluster at this feature level can use.
     pub fn of_level(level: Level) -> Edition {
-        if level >= Level::VIEW_NULLS {
+        if level >= Level::SQL_RESULTS {
+            Edition::Seventh
+        } else if level >= Level::VIEW_NULLS {
             Edition::Sixth
         } else if level >= Level::TIME_ORDER {
             Edition::Fifth
@@ -59,6 +64,16 @@ impl Edition {
         } else {
             Edition::Third
         }
+    }
+
+    /// Whether this build cannot compute the view's rows, so that the view must be rebuilt.
+    pub fn is_retired(self) -> bool {
+        self < Edition::Sixth
+    }
+
+    /// Whether the view gives the results of SQL, instead of those of the previous release.
+    pub fn gives_sql_results(self) -> bool {
+        self >= Edition::Seventh
     }
 
     /// Whether a missing field, an unmatched join and a failed calculation all count as null.
@@ -112,6 +127,7 @@ impl From<u32> for Edition {
             3 => Edition::Third,
             4 => Edition::Fourth,
             5 => Edition::Fifth,
+            6 => Edition::Sixth,
             _ => Edition::NEWEST,
         }
     }
@@ -126,6 +142,7 @@ impl From<Edition> for u32 {
             Edition::Fourth => 4,
             Edition::Fifth => 5,
             Edition::Sixth => 6,
+            Edition::Seventh => 7,
         }
     }
 }
@@ -142,7 +159,7 @@ mod tests {
             assert_eq!(serde_json::to_string(&edition).expect("a number"), text);
             assert_eq!(serde_json::from_str::<Edition>(text).expect("a number"), edition);
         }
-        assert_eq!(serde_json::from_str::<Edition>("7").expect("a number"), Edition::NEWEST);
+        assert_eq!(serde_json::from_str::<Edition>("8").expect("a number"), Edition::NEWEST);
     }
 
     #[test]

@@ -91,8 +91,12 @@ impl Level {
     pub const MERCHANT_ORDERS: Level = Level(5);
     /// From this level on, a link can list the columns that it copies, and feed more than 64 tables.
     pub const LINK_COLUMNS: Level = Level(5);
+    /// From this level on, views give the results of SQL.
+    pub const SQL_RESULTS: Level = Level(6);
+    /// The level of the previous release, and the oldest one at which this build serves.
+    pub const PREVIOUS: Level = Level(5);
     /// The newest level that this build knows. New clusters begin with it.
-    pub const NEWEST: Level = Level::OWNERS;
+    pub const NEWEST: Level = Level(6);
 
     /// Checks that a cluster at this level has a feature, such as "transactions", which `needed` has brought.
     pub fn require(self, needed: Level, feature: &str) -> Result<()> {
@@ -122,6 +126,7 @@ impl Level {
             }
             Level::FENCES => Some("drops, truncations and renames lose no write while a node is paused or cut off"),
             Level::OWNERS => Some("families and owners of tables, with which a fresh list of one user asks one shard"),
+            Level::SQL_RESULTS => Some("views give the results of SQL; the cluster rebuilds those that can change"),
             _ => None,
         }
     }
@@ -135,6 +140,7 @@ impl Level {
             Level::TRANSACTIONS => Some("0.4.0"),
             Level::FENCES => Some("0.5.0"),
             Level::OWNERS => Some("0.6.0"),
+            Level::SQL_RESULTS => Some("0.7.0"),
             _ => None,
         }
     }

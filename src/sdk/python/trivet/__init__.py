@@ -73,7 +73,7 @@ from trivet.results import (
     Written,
 )
 
-__version__ = "0.6.0"
+__version__ = "0.7.0"
 
 __all__ = [
     "AlreadyExists",
