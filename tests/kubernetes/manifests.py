@@ -22,7 +22,7 @@ from control_plane import (
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 MANIFESTS = "cluster/kubernetes"
-RELEASE = "0e98ba8"
+RELEASE = "0bad6d4"
 # A block of the manual may wait for several pods.
 BLOCK_SECONDS = 2 * DEADLINE_SECONDS
 VOLUMES_PER_TEST = 6
@@ -123,7 +123,6 @@ class Manifests(unittest.TestCase):
         shutil.copytree(ROOT / MANIFESTS, self.manifests, dirs_exist_ok=True)
 
     def use_released_manifests(self) -> None:
-        """Also removes the number of nodes from the kustomization, which the manual of that release did not have."""
         try:
             paths = git("ls-tree", "--name-only", RELEASE, f"{MANIFESTS}/").split()
         except subprocess.CalledProcessError:
@@ -131,7 +130,6 @@ class Manifests(unittest.TestCase):
             self.skipTest("no release")
         for path in paths:
             (self.manifests / Path(path).name).write_text(git("show", f"{RELEASE}:{path}"))
-        self.edit(r"replicas:\n(  .*\n)+", "")
 
     def edit(self, pattern: str, replacement: str) -> None:
         self.kustomization.write_text(re.sub(pattern, replacement, self.kustomization.read_text()))
@@ -281,8 +279,8 @@ class Manifests(unittest.TestCase):
         self.assert_upgraded(3)
         self.assertTrue(all("affinity" in pod["spec"] for pod in self.pods().values()))
 
-    def test_an_upgrade_of_the_release_ends_no_node_that_kubectl_has_added(self) -> None:
-        self.use_released_manifests()
+    def test_an_upgrade_ends_no_node_that_kubectl_has_added(self) -> None:
+        self.edit(r"replicas:\n(  .*\n)+", "")
         self.install(machines=5)
         self.shell("kubectl -n trivet scale statefulset/trivet --replicas 5")
         self.await_ready(5)
@@ -294,8 +292,9 @@ class Manifests(unittest.TestCase):
         self.shell(upgrade)
         self.assert_upgraded(5)
 
-    def test_an_upgrade_of_the_release_stops_no_node_that_lacks_a_machine(self) -> None:
-        self.use_released_manifests()
+    def test_an_upgrade_that_adds_the_affinity_stops_no_node_that_lacks_a_machine(self) -> None:
+        nodes = self.manifests / "nodes.yaml"
+        nodes.write_text(re.sub(r"      affinity:\n(        .*\n)+", "", nodes.read_text()))
         self.install(machines=2)
         self.assert_refused(self.begin_upgrade(), "several nodes share a machine")
 

@@ -57,8 +57,8 @@ impl Stored {
         finish(tar.arg("-czf").arg(archive).args(directories)).ok();
     }
 
-    /// Runs a script of this directory that fills the cluster.
-    pub fn fill(&self, script: &str, argument: &str) {
+    /// Runs a script of this directory like a command of a dialogue. It must succeed.
+    pub fn run_script(&self, script: &str, argument: &str) {
         let said = ask(&self.cluster, &format!("'{}' {argument} 2>&1", records().join(script).display()));
         assert!(!said.lines().last().is_some_and(|line| line.starts_with("exit ")), "{said}");
     }

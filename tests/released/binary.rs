@@ -7,21 +7,14 @@ use std::time::Duration;
 use crate::harness::wait;
 use crate::record::{name, newest, recording, records};
 
-/// The commit of release 0.3.0, at feature level 2.
-pub const RELEASE_0_3: &str = "7d08f7a";
-/// The commit of release 0.4.0, at feature level 3.
-pub const RELEASE_0_4: &str = "5c46e29";
-/// The commit of release 0.5.0, at feature level 4.
-pub const RELEASE_0_5: &str = "0e98ba8";
-
 /// Time limit for building the release. On two cores this takes minutes, and most of an hour if RocksDB must be
 /// compiled too.
 const BUILT_WITHIN: Duration = Duration::from_secs(90 * 60);
 /// Exit code of `tests/released/build` if git is missing, or its history lacks the release.
 const NO_HISTORY: i32 = 3;
 
-/// The [`released_binary`] of the newest release.
-pub fn newest_binary() -> Option<PathBuf> {
+/// The [`released_binary`] of the previous release, which has the newest record.
+pub fn previous_binary() -> Option<PathBuf> {
     released_binary(&name(&newest()))
 }
 
@@ -33,7 +26,7 @@ pub fn released_binary(commit: &str) -> Option<PathBuf> {
     }
     let mut build = Command::new(records().join("build"));
     build.arg(commit).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    // The variable names the binary of the newest release.
+    // The variable names the binary of the previous release.
     if commit != name(&newest()) {
         build.env_remove("TRIVET_RELEASED");
     }

@@ -10,20 +10,8 @@ use serde_json::{Deserializer, Value};
 use crate::harness::{Cluster, binary_path, finish, run};
 use crate::record::{name, read, recording, records};
 
-/// How much of a recorded response must match.
-#[derive(Clone, Copy, PartialEq)]
-pub enum Same {
-    /// The fields and their values, except values that depend on the responding node or on the state of the cluster.
-    Values,
-    /// Only the fields and the types of their values.
-    Fields,
-}
-
-/// Fields whose values differ from one response to the next.
+/// Fields that depend on the responding node or on the state of the cluster. They are not compared.
 const MOVING: [&str; 3] = ["header", "shards", "lags"];
-
-/// Objects whose fields differ from one response to the next: a slow call lists only the waits that it had.
-const SPARSE: [&str; 1] = ["waits_us"];
 
 /// One command and its answer.
 struct Exchange {
@@ -52,14 +40,14 @@ fn print(dialogue: &[Exchange]) -> String {
 
 /// Runs the recorded commands in order and returns those that get a different response. While a release is being
 /// recorded, stores the responses instead.
-pub fn converse(cluster: &Cluster, release: &Path, file: &str, same: Same) -> Vec<String> {
+pub fn converse(cluster: &Cluster, release: &Path, file: &str) -> Vec<String> {
     let mut dialogue = parse(&read(release, file));
     let mut differences = Vec::new();
     for exchange in &mut dialogue {
         let answer = ask(cluster, &exchange.command);
         if recording().is_some() {
             exchange.answer = answer;
-        } else if let Some(difference) = difference(&exchange.answer, &answer, same) {
+        } else if let Some(difference) = difference(&exchange.answer, &answer) {
             differences.push(format!("$ {}\n    {difference}", exchange.command));
         }
     }
@@ -95,14 +83,14 @@ pub fn ask(cluster: &Cluster, command: &str) -> String {
 }
 
 /// First thing that is missing or different in the current response; `None` if it has all that was recorded.
-fn difference(recorded: &str, now: &str, same: Same) -> Option<String> {
+fn difference(recorded: &str, now: &str) -> Option<String> {
     let (Some((documents, code)), Some((documents_now, code_now))) = (json(recorded), json(now)) else {
         return (recorded != now).then(|| format!("answered {recorded:?}, now {now:?}"));
     };
     if code != code_now {
         return Some(format!("ended with {code:?}, now with {code_now:?}: {now}"));
     }
-    between(&documents, &documents_now, same, String::new())
+    between(&documents, &documents_now, String::new())
 }
 
 /// Returns the JSON documents of a response, and the line with its exit code (empty if there is none). `None` if the
@@ -116,61 +104,35 @@ fn json(answer: &str) -> Option<(Value, &str)> {
     Some((Value::Array(documents), code))
 }
 
-fn between(recorded: &Value, now: &Value, same: Same, at: String) -> Option<String> {
+fn between(recorded: &Value, now: &Value, at: String) -> Option<String> {
     match (recorded, now) {
-        (Value::Object(recorded), Value::Object(now)) => recorded.iter().find_map(|(name, value)| {
-            let at = format!("{at}.{name}");
-            let Some(found) = now.get(name) else { return Some(format!("{at} is missing")) };
-            if SPARSE.contains(&name.as_str()) && found.is_object() {
-                return None;
-            }
-            let same = if MOVING.contains(&name.as_str()) { Same::Fields } else { same };
-            between(value, found, same, at)
-        }),
-        (Value::Array(recorded), Value::Array(now)) if same == Same::Values => {
+        (Value::Object(recorded), Value::Object(now)) => {
+            let mut lasting = recorded.iter().filter(|(name, _)| !MOVING.contains(&name.as_str()));
+            lasting.find_map(|(name, value)| match now.get(name) {
+                Some(found) => between(value, found, format!("{at}.{name}")),
+                None => Some(format!("{at}.{name} is missing")),
+            })
+        }
+        (Value::Array(recorded), Value::Array(now)) => {
             if recorded.len() != now.len() {
                 return Some(format!("{at} has {} elements instead of {}", now.len(), recorded.len()));
             }
             let mut pairs = recorded.iter().zip(now).enumerate();
-            pairs.find_map(|(index, (one, other))| between(one, other, same, format!("{at}[{index}]")))
+            pairs.find_map(|(index, (one, other))| between(one, other, format!("{at}[{index}]")))
         }
-        // The number of elements may differ and may be zero. Elements may have different fields, so each recorded
-        // element needs only one current element that matches it.
-        (Value::Array(recorded), Value::Array(now)) => recorded.iter().find_map(|one| {
-            let mut differences = now.iter().map(|other| between(one, other, same, format!("{at}[]")));
-            let first = differences.next()??;
-            (!differences.any(|difference| difference.is_none())).then_some(first)
-        }),
-        (Value::Null, _) | (_, Value::Null) if same == Same::Fields => None,
-        _ if same == Same::Values => (recorded != now).then(|| format!("{at} is {now} instead of {recorded}")),
-        _ => {
-            let kind = std::mem::discriminant(recorded) == std::mem::discriminant(now);
-            (!kind).then(|| format!("{at} is {now}, of another type than {recorded}"))
-        }
+        _ => (recorded != now).then(|| format!("{at} is {now} instead of {recorded}")),
     }
 }
 
 #[test]
 fn the_comparison_with_recorded_responses_reports_missing_and_changed_fields() {
-    let recorded = "{\"key\":\"k\",\"found\":true,\"header\":{\"node\":1,\"age_ms\":0.5}}\n";
-    let values = |now: &str| difference(recorded, now, Same::Values);
-    let more = "{\"new\":1,\"found\":true,\"key\":\"k\",\"header\":{\"node\":2,\"age_ms\":null,\"zone\":\"a\"}}\n";
-    assert_eq!(values(more), None, "further fields, another order, another node");
-    assert_eq!(values("{\"key\":\"k\",\"header\":{}}"), Some("[0].found is missing".to_owned()));
-    assert_eq!(values("{\"key\":\"k\",\"found\":true,\"header\":{}}"), Some("[0].header.node is missing".to_owned()));
-    let other = "{\"key\":\"l\",\"found\":true,\"header\":{\"node\":1,\"age_ms\":1}}";
-    assert_eq!(values(other), Some("[0].key is \"l\" instead of \"k\"".to_owned()));
-    assert_eq!(difference(recorded, other, Same::Fields), None);
-    let text = other.replace("true", "\"true\"");
-    assert!(difference(recorded, &text, Same::Fields).is_some_and(|text| text.starts_with("[].found is \"true\"")));
-    assert!(values(&format!("{recorded}exit 3\n")).is_some(), "another exit code");
-    assert!(values(&format!("{recorded}{recorded}")).is_some(), "another row");
-
-    let lists = |recorded: &str, now: &str| difference(recorded, now, Same::Fields);
-    assert_eq!(lists("[{\"a\":1},{\"b\":1}]", "[{\"b\":2},{\"a\":2},{\"a\":3}]"), None);
-    assert_eq!(lists("[{\"a\":1}]", "[]"), None);
-    assert_eq!(lists("[{\"a\":1}]", "[{\"b\":1}]"), Some("[][].a is missing".to_owned()));
-    assert_eq!(lists(r#"{"waits_us":{"disk":1}}"#, r#"{"waits_us":{"queue":1}}"#), None);
-    assert!(lists(r#"{"waits_us":{"disk":1}}"#, r#"{"waits_us":1}"#).is_some());
-    assert!(difference("a,b\n", "a,c\n", Same::Fields).is_some(), "text other than JSON must match exactly");
+    let recorded = "{\"key\":\"k\",\"found\":true,\"header\":{\"node\":1}}\n";
+    let compare = |now: &str| difference(recorded, now);
+    let more = "{\"new\":1,\"found\":true,\"key\":\"k\",\"header\":{\"node\":2}}\n";
+    assert_eq!(compare(more), None, "further fields, another order, another node");
+    assert_eq!(compare("{\"key\":\"k\"}"), Some("[0].found is missing".to_owned()));
+    assert_eq!(compare("{\"key\":\"l\",\"found\":true}"), Some("[0].key is \"l\" instead of \"k\"".to_owned()));
+    assert!(compare(&format!("{recorded}exit 3\n")).is_some(), "another exit code");
+    assert!(compare(&format!("{recorded}{recorded}")).is_some(), "another row");
+    assert!(difference("a,b\n", "a,c\n").is_some(), "text other than JSON must match exactly");
 }

@@ -1,4 +1,4 @@
-# The functions that dialogues and fill scripts may call: those of `words`, and those for HTTP, links, mirrors and plans.
+# The functions that dialogues and fill scripts may call: those of `words`, and those for links, mirrors and plans.
 # shellcheck shell=bash
 # shellcheck source=/dev/null
 . "${BASH_SOURCE[0]%/*}/words"
@@ -66,9 +66,6 @@ request() {
 
 # Calls a gRPC method over HTTP: call SERVICE/METHOD JSON, where SERVICE lacks the prefix `trivet.`.
 call() { request POST "/trivet.$1" "$2"; }
-
-# The data of the first server-sent events: events COUNT PATH. `send` ends when it next writes to the closed pipe.
-events() { grep -m "$1" '^data: ' < <(send GET "$2" 2>/dev/null) | cut -d ' ' -f 2-; }
 
 # The connections of all runners. The directory differs in each run, so no archive contains this text.
 connections() {

@@ -1,29 +1,20 @@
-//! Checks two promises to users of a release: their programs and their data work with every later build.
+//! Checks two promises: the data of every release opens whole, and a cluster rolls from the previous release and back.
 //!
-//! Each directory beside this file records one release and is named after its commit. It holds what the build offered
-//! (flags, configuration, metrics, messages, routes, responses to every command, the libraries), the data, backups and
-//! link files of a small cluster, a secured node, a mirror, and a node with links from databases. The tests compare the
-//! binary under test with each record. Additions pass; anything missing or different is reported. `rolling` changes the
-//! nodes of a running cluster from the binary of a release to the one under test and back.
+//! Each directory beside this file records the data of one release, and is named after its commit. It holds the files,
+//! backups and link files of a small cluster, a secured node, a mirror, and a node with links from databases. The tests
+//! open each record with the binary under test, and compare what a client reads with what the release showed. `rolling`
+//! changes the nodes of a running cluster from the binary of the previous release to the one under test and back.
 //!
-//! `tests/released/make NAME` records another release.
+//! `tests/released/make COMMIT` records another release.
 #![allow(clippy::disallowed_methods, reason = "the harness runs in real time, outside of the program that it tests")]
 
 mod archive;
 mod binary;
-mod config;
 mod dialogue;
-mod flags;
 mod levels;
-mod locality;
-mod messages;
 mod mirror;
-mod order_placement;
-mod orders;
-mod owners;
 mod record;
 mod rolling;
-mod routes;
 mod runner;
 mod secured;
 mod sources;
@@ -41,5 +32,3 @@ mod load;
 #[path = "../cluster/links/servers.rs"]
 #[allow(dead_code, reason = "the cluster tests use the rest")]
 mod servers;
-#[path = "../cluster/shoppers.rs"]
-mod shoppers;

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::archive::Stored;
-use crate::dialogue::{Same, assert_same, converse};
+use crate::dialogue::{assert_same, converse};
 use crate::harness::{Entry, command_line, finish};
 use crate::record::{recording, releases_with};
 use crate::runner::Runner;
@@ -34,37 +34,33 @@ async fn store(release: &Path) {
     let mut stored = Stored::empty(2).await;
     start(&mut stored);
     let runners = start_runners(&stored).await;
-    stored.fill(FILL, "pair");
+    stored.run_script(FILL, "pair");
     runners.into_iter().for_each(Runner::stop);
 
-    stored.fill(FILL, "unsent");
+    stored.run_script(FILL, "unsent");
     stored.stop();
     stored.pack(&["node1", "node2", "mirror-backup"], &release.join(ARCHIVE));
 }
 
-/// Reads the stored pair, starts its runners, and runs one more dialogue.
-async fn continue_pair(release: &Path, dialogue: &str, same: Same) {
+/// Compares the stored pair with the record, and lets new runners copy the further changes.
+async fn continue_pair(release: &Path) -> (Stored, [Runner; 2]) {
     let mut stored = Stored::unpack(2, &release.join(ARCHIVE)).await;
     start(&mut stored);
-    let mut differences = converse(&stored.cluster, release, "mirror-data.txt", Same::Values);
+    let mut differences = converse(&stored.cluster, release, "mirror-data.txt");
 
-    let _runners = start_runners(&stored).await;
-    differences.extend(converse(&stored.cluster, release, dialogue, same));
+    let runners = start_runners(&stored).await;
+    differences.extend(converse(&stored.cluster, release, "mirror-changes.txt"));
     assert_same(release, &differences);
-}
-
-async fn change_roles(release: &Path) {
-    continue_pair(release, "mirror-answers.txt", Same::Fields).await;
+    (stored, runners)
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn mirrors_of_earlier_releases_continue_from_their_last_cut() {
     if let Some(release) = recording() {
         store(&release).await;
-        change_roles(&release).await;
     }
     for release in releases_with(ARCHIVE) {
-        continue_pair(&release, "mirror-changes.txt", Same::Values).await;
+        continue_pair(&release).await;
     }
 }
 
@@ -73,6 +69,7 @@ async fn mirrors_of_earlier_releases_continue_from_their_last_cut() {
 #[ignore = "slice released"]
 async fn mirrors_of_earlier_releases_can_be_promoted_rejoined_and_switched() {
     for release in releases_with(ARCHIVE).iter().filter(|_| recording().is_none()) {
-        change_roles(release).await;
+        let (stored, _runners) = continue_pair(release).await;
+        stored.run_script("change-roles", "");
     }
 }

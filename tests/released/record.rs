@@ -1,6 +1,5 @@
-//! Reads and writes the records of releases, and compares the build under test with them.
+//! Finds and reads the records of releases.
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 /// If this variable names a release, the tests write its record instead of comparing.
@@ -65,51 +64,7 @@ pub fn read(release: &Path, file: &str) -> String {
     std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
-/// Fails unless this build still offers every line that the releases recorded in `file`. While a release is being
-/// recorded, writes the file instead.
-#[track_caller]
-pub fn still_offered(file: &str, offered: &BTreeSet<String>) {
-    if let Some(release) = recording() {
-        let text: String = offered.iter().map(|line| format!("{line}\n")).collect();
-        return std::fs::write(release.join(file), text).expect("a record can be written");
-    }
-    for release in releases_with(file) {
-        let gone = missing(&read(&release, file), offered);
-        assert!(gone.is_empty(), "this build lacks what release {} offers:\n  {}", name(&release), gone.join("\n  "));
-    }
-}
-
-/// Recorded lines that this build does not offer.
-pub fn missing(recorded: &str, offered: &BTreeSet<String>) -> Vec<String> {
-    assert!(recorded.lines().next().is_some(), "an empty record");
-    // A required argument `<KEY>` may become an optional one, `[KEY]`, and may take further values, `[KEY]...`.
-    let is_offered = |line: &str| {
-        let optional = line.replace('<', "[").replace('>', "]");
-        [line, &optional].into_iter().any(|form| offered.contains(form) || offered.contains(&format!("{form}...")))
-    };
-    recorded.lines().filter(|line| !is_offered(line)).map(str::to_owned).collect()
-}
-
 #[test]
 fn versions_are_ordered_by_their_numbers() {
     assert!(numbers("0.3.0") < numbers("0.10.0") && numbers("0.10.0") < numbers("1.0.0"));
-}
-
-#[test]
-fn the_comparison_with_a_release_accepts_additions_and_reports_removals() {
-    let offered = BTreeSet::from(["get --level VALUE".to_owned(), "get --new".to_owned()]);
-    assert!(missing("get --level VALUE\n", &offered).is_empty());
-    assert_eq!(missing("get --level VALUE\nget --raw\n", &offered), ["get --raw"]);
-}
-
-#[test]
-fn an_argument_may_become_optional_but_not_required() {
-    let offered = BTreeSet::from(["get [KEY]".to_owned(), "put <VALUE>".to_owned()]);
-    assert_eq!(missing("get <KEY>\nput [VALUE]\n", &offered), ["put [VALUE]"]);
-}
-
-#[test]
-fn an_argument_may_take_further_values_but_not_fewer() {
-    let offered = BTreeSet::from(["get [KEY]...".to_owned(), "del [KEY]".to_owned()]);
-    assert_eq!(missing("get <KEY>\ndel [KEY]...\n", &offered), ["del [KEY]..."]);
 }

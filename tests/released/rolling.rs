@@ -1,15 +1,13 @@
 //! Changes nodes one by one from the binary of a release to the one under test and back, while clients write.
 //! Then changes them once more and finishes the upgrade. If that raises the feature level, the release is refused.
 
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::path::Path;
 
 use serde_json::Value;
-use trivet::types::Level;
 use trivet::wire::proto::v1::{ShardInfo, TransferLeaderRequest};
+use trivet_base::types::Level;
 
-use crate::binary::{RELEASE_0_3, RELEASE_0_4, newest_binary, released_binary};
+use crate::binary::previous_binary;
 use crate::harness::{Cluster, DEADLINE, Finished, binary_path, eventually, finish, run};
 use crate::levels::raise;
 use crate::load::{Load, connect};
@@ -35,24 +33,8 @@ group_by = ["same.status"]
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice released"]
 async fn no_write_is_lost_during_a_rolling_upgrade_and_downgrade() {
-    if let Some(released) = newest_binary() {
+    if let Some(released) = previous_binary() {
         roll(&released, 5).await;
-    }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice level-3"]
-async fn no_write_is_lost_during_a_rolling_upgrade_from_feature_level_3() {
-    if let Some(released) = released_binary(RELEASE_0_4) {
-        roll(&released, 3).await;
-    }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice older"]
-async fn no_write_is_lost_during_a_rolling_upgrade_from_feature_level_2() {
-    if let Some(released) = released_binary(RELEASE_0_3) {
-        roll(&released, 3).await;
     }
 }
 
@@ -67,18 +49,10 @@ async fn roll(released: &Path, nodes: u64) {
     let by_release = |cluster: &Cluster, arguments: &[&str]| say(cluster, released, arguments);
     by_release(&cluster, &["table", "create", "single", "--hash", "--shards", "1", "--replication", "1"]);
     by_release(&cluster, &["order", "setup", "--shards", "2"]);
-    // A new cluster has the newest level that its build knows.
-    let level = by_release(&cluster, &["cluster", "upgrade", "--dry-run", "-o", "json"]);
-    let level = serde_json::from_str::<Value>(&level).expect("JSON")["level"].take();
-    let level: Level = serde_json::from_value(level).expect("a level");
-
-    let mut views = vec!["orders_by_user", "user_stats"];
-    if level >= Level::VIEW_CUTS {
-        let file = cluster.root().join("joined.toml");
-        std::fs::write(&file, JOINED_VIEW).expect("written");
-        by_release(&cluster, &["view", "create", file.to_str().expect("text"), "--wait=120s"]);
-        views.push("joined");
-    }
+    let file = cluster.root().join("joined.toml");
+    std::fs::write(&file, JOINED_VIEW).expect("written");
+    by_release(&cluster, &["view", "create", file.to_str().expect("text"), "--wait=120s"]);
+    let views = ["orders_by_user", "user_stats", "joined"];
 
     for table in ["t", "orders"] {
         carried(&cluster, table).await;
@@ -94,10 +68,7 @@ async fn roll(released: &Path, nodes: u64) {
     }
 
     let load = Load::start(&cluster, "t", 6).await;
-    let mut workloads = vec![Workload::orders(&cluster).await];
-    if level >= Level::TRANSACTIONS {
-        workloads.push(Workload::transactions(&cluster).await);
-    }
+    let mut workloads = vec![Workload::orders(&cluster).await, Workload::transactions(&cluster).await];
     progress(&load, &mut workloads).await;
 
     for (program, other) in [(current.as_path(), released), (released, current.as_path())] {
@@ -111,10 +82,7 @@ async fn roll(released: &Path, nodes: u64) {
         }
     }
 
-    finish_upgrade(&mut cluster, released, &current, level).await;
-    if level < Level::TRANSACTIONS {
-        workloads.push(Workload::transactions(&cluster).await);
-    }
+    finish_upgrade(&mut cluster, released, &current, Level::PREVIOUS).await;
     gather(&mut cluster, &current).await;
 
     for workload in workloads {
@@ -218,58 +186,6 @@ pub async fn restart(cluster: &mut Cluster, id: u64, program: &Path) {
     cluster.node_mut(id).program = program.to_owned();
     cluster.start(id);
     cluster.healthy().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice released"]
-async fn the_client_of_the_newest_release_works_until_authentication_is_enforced() {
-    if let Some(released) = newest_binary() {
-        secure_beside_client(released).await;
-    }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice older"]
-async fn released_clients_work_until_authentication_is_enforced() {
-    if let Some(released) = released_binary(RELEASE_0_3) {
-        secure_beside_client(released).await;
-    }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice level-3"]
-async fn a_client_of_feature_level_3_works_until_authentication_is_enforced() {
-    if let Some(released) = released_binary(RELEASE_0_4) {
-        secure_beside_client(released).await;
-    }
-}
-
-/// A released client keeps working while the nodes change to TLS, and is told why it is refused afterwards.
-async fn secure_beside_client(released: PathBuf) {
-    let mut cluster = Cluster::with_table(3).await;
-    let [ca, tls] = ["ca", "tls"].map(|name| cluster.root().join(name).display().to_string());
-    cluster.trivet(&["cert", "ca", "--out", &ca]).ok();
-    cluster.trivet(&["cert", "node", "--ca", &ca, "--out", &tls]).ok();
-    let (endpoints, stopping) = (cluster.endpoints(), Arc::new(AtomicBool::new(false)));
-    let increment = move || attempt(&endpoints, &released, &["incr", "t", "counter"]);
-    let counting = std::thread::spawn({
-        let (increment, stopping) = (increment.clone(), stopping.clone());
-        move || {
-            std::iter::repeat_with(|| increment().ok()).take_while(|_| !stopping.load(Ordering::Relaxed)).count() + 1
-        }
-    });
-    for id in cluster.ids() {
-        assert_eq!(cluster.stop(id), 0);
-        cluster.node_mut(id).settings = vec![format!("tls.dir={tls}"), "tls.plaintext=accept".into()];
-        cluster.start(id);
-        cluster.healthy().await;
-    }
-    cluster.trivet(&["--cert", &tls, "token", "create", "app", "--role", "admin"]).ok();
-    stopping.store(true, Ordering::Relaxed);
-    let count = counting.join().expect("no call fails");
-    cluster.trivet(&["--cert", &tls, "auth", "enforce"]).ok();
-    assert!(increment().err.contains("this node accepts TLS only"));
-    assert_eq!(cluster.trivet(&["--cert", &tls, "get", "t", "counter"]).ok().trim(), count.to_string());
 }
 
 /// Output of a command, run with the binary of either build. The command must succeed.

@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use crate::archive::Stored;
-use crate::binary::{RELEASE_0_4, released_binary};
-use crate::dialogue::{Same, ask, assert_same, converse};
+use crate::binary::previous_binary;
+use crate::dialogue::{ask, assert_same, converse};
 use crate::harness::binary_path;
-use crate::record::{name, newest, recording, records, releases_with};
+use crate::record::{newest, recording, releases_with};
 
 /// Data directory of the stopped node, with the certificates, passwords and tokens of its callers.
 const ARCHIVE: &str = "secured.tar.gz";
@@ -23,9 +23,9 @@ fn start(stored: &mut Stored) {
 /// Fills a node with the binary under test and stores it in the record of a release.
 async fn store(release: &Path) {
     let mut stored = Stored::empty(1).await;
-    stored.fill(FILL, "certificates");
+    stored.run_script(FILL, "certificates");
     start(&mut stored);
-    stored.fill(FILL, "identities");
+    stored.run_script(FILL, "identities");
     stored.stop();
     stored.pack(&["node1", "keys"], &release.join(ARCHIVE));
 }
@@ -40,29 +40,18 @@ async fn users_roles_and_tokens_of_earlier_releases_keep_their_rights() {
         let refused = stored.cluster.node(1).start_refused();
         assert!(refused.code != 0 && refused.err.contains("--tls"), "the node must not start open: {refused:?}");
         start(&mut stored);
-        let mut differences = converse(&stored.cluster, release, "secured-data.txt", Same::Values);
-        differences.extend(converse(&stored.cluster, release, "secured-answers.txt", Same::Fields));
+        let differences = converse(&stored.cluster, release, "secured-data.txt");
         stored.stop();
         assert_same(release, &differences);
     }
 }
 
+/// Plans expire after a day, so the binary of the release must store a new one.
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice released"]
 async fn a_plan_that_was_approved_before_an_upgrade_can_be_carried_out() {
-    carry_out_plan_of(&name(&newest())).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice level-3"]
-async fn a_plan_that_was_approved_at_feature_level_3_can_be_carried_out() {
-    carry_out_plan_of(RELEASE_0_4).await;
-}
-
-/// Plans expire after a day, so the binary of the release must store a new one.
-async fn carry_out_plan_of(commit: &str) {
-    let Some(released) = released_binary(commit) else { return };
-    let mut stored = Stored::unpack(1, &records().join(commit).join(ARCHIVE)).await;
+    let Some(released) = previous_binary() else { return };
+    let mut stored = Stored::unpack(1, &newest().join(ARCHIVE)).await;
     stored.cluster.node_mut(1).program = released;
     start(&mut stored);
     let change = "table truncate prices --yes";

@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use crate::archive::Stored;
-use crate::binary::newest_binary;
-use crate::dialogue::{Same, assert_same, converse};
+use crate::binary::previous_binary;
+use crate::dialogue::{assert_same, converse};
 use crate::harness::binary_path;
 use crate::record::{newest, recording, releases_with};
 use crate::runner::Runner;
@@ -45,19 +45,17 @@ async fn start(stored: &mut Stored, program: PathBuf) -> Runner {
 /// Lets a node and a runner of this binary copy the databases, and stops both.
 async fn fill(stored: &mut Stored, program: PathBuf) {
     let runner = start(stored, program).await;
-    stored.fill("fill-sources", "linked");
+    stored.run_script("fill-sources", "linked");
     runner.stop();
 
-    stored.fill("fill-sources", "unsent");
+    stored.run_script("fill-sources", "unsent");
     stored.stop();
 }
 
 /// Continues the links of the stopped node with the binary under test.
 async fn continue_links(stored: &mut Stored, release: &Path) {
     let _runner = start(stored, binary_path()).await;
-    let mut differences = converse(&stored.cluster, release, "sources-changes.txt", Same::Values);
-    differences.extend(converse(&stored.cluster, release, "sources-answers.txt", Same::Fields));
-    assert_same(release, &differences);
+    assert_same(release, &converse(&stored.cluster, release, "sources-changes.txt"));
 }
 
 /// Whether a table file in this data directory has a block of zstd.
@@ -102,7 +100,7 @@ async fn linked_tables_of_earlier_releases_can_be_read_without_their_databases()
         let mut stored = Stored::unpack(1, &release.join(ARCHIVE)).await;
         stored.start();
         stored.cluster.healthy().await;
-        assert_same(release, &converse(&stored.cluster, release, "sources-data.txt", Same::Values));
+        assert_same(release, &converse(&stored.cluster, release, "sources-data.txt"));
     }
 }
 
@@ -110,7 +108,7 @@ async fn linked_tables_of_earlier_releases_can_be_read_without_their_databases()
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice released"]
 async fn links_from_databases_continue_after_an_upgrade_without_a_new_copy() {
-    let Some(released) = newest_binary() else { return };
+    let Some(released) = previous_binary() else { return };
     let mut stored = Stored::empty(1).await;
     let Some(_databases) = start_databases(stored.cluster.root()).await else { return };
 

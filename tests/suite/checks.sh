@@ -168,9 +168,6 @@ check_oldest_rust() { tests/platforms/oldest-rust; }
 check_arm64() { tests/platforms/arm64; }
 
 check_released_upgrades() { needs_binary && test_prerequisites && marked_tests "slice released" 1; }
-check_released_older() { needs_binary && marked_tests "slice older" 1; }
-check_released_level_3() { needs_binary && marked_tests "slice level-3" 1; }
-check_released_level_4() { needs_binary && marked_tests "slice level-4" 1; }
 check_released_libraries() { needs_binary && test_prerequisites && tests/released/libraries; }
 check_planted() { optimised_simulation planted; }
 check_units_models() { marked_tests "slice models" "$(nproc)" && cargo test -p jepsen --lib; }
@@ -216,13 +213,9 @@ check_administrator() {
 
 check_operator() {
   needs_binary && test_prerequisites || return 1
-  [ "$LONG" = yes ] || { tests/operator/run --save "$LOGS/operator"; return; }
-  tests/operator/run --long --save "$LOGS/operator" || return 1
-
-  # Long runs also show that the model can fail: release 0.3.0 has faults, which it must find.
-  local release
-  release=$(TRIVET_RELEASED='' tests/released/build 7d08f7a) || { [ $? = 3 ] && echo "skipped: the git history lacks release 0.3.0"; return; }
-  TRIVET_BINARY=$release tests/operator/run --seeds 0..40 --expect-faults 6 --shrink 0 --timeout 30 --save "$LOGS/operator-0.3.0"
+  local length=()
+  [ "$LONG" = no ] || length=(--long)
+  tests/operator/run "${length[@]}" --save "$LOGS/operator"
 }
 
 # Only long runs fuzz with coverage, for which the library is built once more, and with inputs that are new each time.

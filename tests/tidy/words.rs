@@ -127,17 +127,11 @@ fn retired_words_in(file: &Source) -> Vec<String> {
     problems
 }
 
-/// Whether the file belongs to the record of a release, which is in a folder named after its commit.
-fn is_recorded(path: &str) -> bool {
-    let folder = path.strip_prefix("tests/released/").and_then(|rest| rest.split_once('/'));
-    folder.is_some_and(|(folder, _)| folder.chars().all(|c| c.is_ascii_hexdigit()))
-}
-
 #[test]
 fn identifiers_contain_no_retired_words() {
     let mut files = rust_files();
     let has_released_names = |path: &str| path.starts_with("src/api/") || path.ends_with("/former_names.rs");
-    files.retain(|file| !is_recorded(&file.path) && !has_released_names(&file.path));
+    files.retain(|file| !has_released_names(&file.path));
     let problems: Vec<String> = files.iter().flat_map(retired_words_in).collect();
     report("Names must use the standard terms:", &problems);
 }
