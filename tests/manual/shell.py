@@ -29,7 +29,6 @@ class Shell:
 
     def __init__(self, directory: Path, scratch: Path, environment: dict[str, str]) -> None:
         self.scratch = scratch
-        self.outputs: list[Path] = []
         self.bash = subprocess.Popen(
             ["bash", "--norc", "--noprofile"],
             stdin=subprocess.PIPE,
@@ -71,7 +70,6 @@ class Shell:
         # Each command has a new file, because a background job keeps writing to its own.
         descriptor, name = tempfile.mkstemp(dir=self.scratch)
         os.close(descriptor)
-        self.outputs.append(Path(name))
         return f"eval {shlex.quote(text)} </dev/null >>{shlex.quote(name)} 2>&1", Path(name)
 
     def ask(self, line: str) -> int | None:

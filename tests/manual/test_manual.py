@@ -5,7 +5,6 @@ import tempfile
 import unittest
 from pathlib import Path
 
-import library_warnings
 from matching import Samples
 from pages import Command, Excerpt, File, parse, reading_order
 from shell import Result, Shell
@@ -113,18 +112,6 @@ class Bash(unittest.TestCase):
     def test_variables_persist_and_failures_are_reported(self):
         self.assertEqual(self.shell.run("a=1 # comment"), Result(0, ""))
         self.assertEqual(self.shell.run("echo $a; echo b >&2; (exit 3)"), Result(3, "1\nb\n"))
-
-    def test_warning_of_a_background_job_is_found(self):
-        self.shell.run("echo row.json")
-        self.assertEqual(library_warnings.find(self.shell.outputs), set())
-        self.shell.run(f"echo {library_warnings.ROW_JSON} >&2 &")
-        self.shell.run("wait")
-        self.assertEqual(library_warnings.find(self.shell.outputs), {(self.shell.outputs[1], library_warnings.ROW_JSON)})
-
-    def test_both_libraries_have_the_text_of_the_warning(self):
-        sdk = Path(__file__).resolve().parents[2] / "src/sdk"
-        sources = {sdk / "python/trivet/_core/row_json.py", sdk / "typescript/src/rows/row-json.ts"}
-        self.assertEqual({file for file, _ in library_warnings.find(sources)}, sources)
 
     def test_end_of_the_shell_is_no_success(self):
         self.assertIsNone(self.shell.run("exit 0").exit_code)

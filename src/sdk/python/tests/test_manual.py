@@ -22,14 +22,11 @@ def program(tmp_path):
     return path
 
 
-@pytest.mark.parametrize("meaning", ["", "copy"])
-def test_the_examples_run_without_a_warning(program, trivet_endpoints, monkeypatch, meaning):
-    monkeypatch.setenv("TRIVET_ROW_JSON", meaning)
+def test_the_examples_run(program, trivet_endpoints):
     # pytest runs the program when it imports it, and then the test at its end.
     command = [sys.executable, "-m", "pytest", "--quiet", program.name]
     ran = subprocess.run(command, cwd=program.parent, capture_output=True, text=True, check=False)
-    output = ran.stdout + ran.stderr
-    assert ran.returncode == 0 and "TRIVET_ROW_JSON" not in output, output
+    assert ran.returncode == 0, ran.stdout + ran.stderr
 
 
 def test_types_accept_the_examples_and_refuse_mistakes(program):

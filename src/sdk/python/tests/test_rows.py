@@ -327,7 +327,6 @@ def test_a_value_beyond_the_limit_fails_alone(table):
     assert table.get("k") is None
 
 
-@pytest.mark.filterwarnings("ignore:row.json returns")
 def test_a_change_of_json_is_stored_and_reaches_no_other_row(connect, table, name):
     def pay(tx):
         wallet = tx.get(name, "k")
@@ -487,7 +486,6 @@ def test_a_forgotten_batch_warns(admin, caplog):
     assert "never committed" in caplog.text
 
 
-@pytest.mark.filterwarnings("ignore:row.json returns")
 def test_a_changed_json_as_its_own_condition_means_the_value_that_was_read(db, name):
     table = db.create_table(name)
     table.put("k", {"n": 1})

@@ -1,11 +1,12 @@
 """The results of calls. Durations are seconds, and times are `datetime` objects in UTC."""
 
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from decimal import Decimal
 from typing import Any, Generic, Literal, TypeVar
 
-from trivet._core import documents, row_json
+from trivet._core import documents
 from trivet._core.tenure import Tenure
 
 T = TypeVar("T")
@@ -16,24 +17,20 @@ OrderStatus = Literal["awaiting_payment", "paid", "shipped", "completed", "cance
 class _Document:
     """Keeps the parsed forms of a value. They are no fields, so copies and comparisons ignore them."""
 
-    __slots__ = ("_exact_json", "_json", "_meaning")
+    __slots__ = ("_exact_json", "_json")
 
-    def _parsed(self, slot: str, parse: row_json.Parser, value: bytes | None) -> Any:
+    def _parsed(self, slot: str, parse: Callable[[bytes], Any], value: bytes | None) -> Any:
         if value is None:
             return None
-        shared: row_json.SharedDocument | None = getattr(self, slot, None)
-        if shared is not None:
-            return shared.reread(parse, value)
-
-        # A result that the application has constructed belongs to no client, and follows the environment.
-        meaning = self._meaning if hasattr(self, "_meaning") else row_json.choose()
-        document = parse(value)
-        if meaning != "copy":
-            object.__setattr__(self, slot, row_json.SharedDocument(document, meaning is None))
+        if hasattr(self, slot):
+            document = getattr(self, slot)
+            documents.REREAD.set((document, value))
+        else:
+            document = parse(value)
+            object.__setattr__(self, slot, document)
         return document
 
 
-@row_json.copies_keep_meaning
 @dataclass(frozen=True, slots=True)
 class Row(_Document):
     """A key with its value."""
@@ -57,7 +54,7 @@ class Row(_Document):
 
     @property
     def json(self) -> Any:
-        """The value, parsed as JSON. Each use gives the same object, or a new one with `row_json="copy"`."""
+        """The value, parsed as JSON. Each use gives the same object, with your changes."""
         return self._parsed("_json", documents.parse, self.value)
 
     @property
@@ -66,7 +63,6 @@ class Row(_Document):
         return self._parsed("_exact_json", documents.parse_decimals, self.value)
 
 
-@row_json.copies_keep_meaning
 @dataclass(frozen=True, slots=True)
 class ViewRow(Row):
     """A row of a view, with its key decoded."""
@@ -100,7 +96,6 @@ class _OptionalValue(_Document):
         return self._parsed("_exact_json", documents.parse_decimals, self.value)
 
 
-@row_json.copies_keep_meaning
 @dataclass(frozen=True, slots=True)
 class Version(_OptionalValue):
     """An entry in the history of a key."""
@@ -112,7 +107,6 @@ class Version(_OptionalValue):
     expires: datetime | None
 
 
-@row_json.copies_keep_meaning
 @dataclass(frozen=True, slots=True)
 class Change(Version):
     """A new version of a key."""
@@ -136,7 +130,6 @@ class ChangePage:
     """Every change up to this version has been returned. 0: not known yet."""
 
 
-@row_json.copies_keep_meaning
 @dataclass(frozen=True, slots=True)
 class Loaded(_OptionalValue):
     """The result of `get_or_load`."""
@@ -285,7 +278,6 @@ class _Leased(_Document):
         object.__setattr__(self, "_held", tenure)
 
 
-@row_json.copies_keep_meaning
 @dataclass(frozen=True, slots=True)
 class Job(_Leased):
     """A job of a queue."""

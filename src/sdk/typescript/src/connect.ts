@@ -7,7 +7,6 @@ import { createSecureContext } from "node:tls";
 import * as check from "./check.js";
 import { Client } from "./client.js";
 import { CALL, type CallOptions, DEFAULT_SCOPE, narrow, printable } from "./options.js";
-import { emitWarning, RowJson } from "./rows/row-json.js";
 import { Store } from "./rows/store.js";
 import type { Endpoint, Identity } from "./transport/connection.js";
 import { Core } from "./transport/core.js";
@@ -34,12 +33,8 @@ export interface ConnectOptions extends CallOptions {
   token?: string | undefined;
   /** Memory for a near cache, which answers `get` with `maxAgeMs`. The default is 0: no cache. */
   nearCacheBytes?: number | undefined;
-  /**
-   * What `json` and `exactJson` of a result give: with `shared` the same document at each use, and with `copy` a new
-   * one, as in version 0.4. The default is the variable `TRIVET_ROW_JSON`. Without either, the document is shared, and
-   * the process gets one warning when `json` returns a document that was changed.
-   */
-  rowJson?: "shared" | "copy" | undefined;
+  /** Changes nothing. Like the variable `TRIVET_ROW_JSON`, it throws a `RangeError` unless it is `shared`. */
+  rowJson?: "shared" | undefined;
   /** Receives warnings, and the errors that no caller waits for. The default is `process.emitWarning`. */
   onWarning?: ((warning: Error) => void) | undefined;
 }
@@ -55,10 +50,27 @@ export function connect(endpoints?: string | readonly string[], options: Connect
   const nearCacheBytes = check.count("nearCacheBytes", options.nearCacheBytes ?? 0, 0, Number.MAX_SAFE_INTEGER);
   const warn = options.onWarning ?? emitWarning;
   check.callable("onWarning", warn);
-  const rowJson = new RowJson(options.rowJson, warn);
+  checkRowJson(options.rowJson);
 
-  const core = new Core(endpointsOf(endpoints ?? process.env.TRIVET_ENDPOINTS), identityOf(options), warn, rowJson);
+  const core = new Core(endpointsOf(endpoints ?? process.env.TRIVET_ENDPOINTS), identityOf(options), warn);
   return new Client(new Store(core, nearCacheBytes), scope);
+}
+
+function emitWarning(warning: Error): void {
+  process.emitWarning(warning.message, "TrivetWarning");
+}
+
+/** Refuses a program that expects a new document from each use of `row.json`. It could skip its writes. */
+function checkRowJson(option: unknown): void {
+  const variable = process.env.TRIVET_ROW_JSON === "" ? undefined : process.env.TRIVET_ROW_JSON;
+  const [name, given] = option === undefined ? ["TRIVET_ROW_JSON", variable] : ["rowJson", option];
+  if (given === undefined || given === "shared") return;
+
+  const shown = typeof given === "string" ? JSON.stringify(given) : check.describe(given);
+  throw new RangeError(
+    `${name} is ${shown}, but each use of row.json returns the same document: where the program needs the ` +
+      `stored value too, change a structuredClone(row.json); then remove ${name}`,
+  );
 }
 
 function endpointsOf(endpoints: string | readonly string[] | undefined): Endpoint[] {

@@ -1,19 +1,15 @@
-// The two meanings of `json`, and the warning for a program that has chosen neither.
+// Each use of `json` returns the same document.
 
-import { deepEqual, equal, match, ok, throws } from "node:assert/strict";
-import { createRequire } from "node:module";
-import { dirname } from "node:path";
-import { beforeEach, test, type TestContext } from "node:test";
-import { isDeepStrictEqual } from "node:util";
+import { deepEqual, equal, ok, throws } from "node:assert/strict";
+import { beforeEach, test } from "node:test";
 
-import { type Client, Conflict, connect, type ConnectOptions } from "trivet";
+import { type Client, Conflict, connect } from "trivet";
 
-import { client, ENDPOINT, newTable, Proxy as Gateway, range, run, seeded, TIMEOUT_MS, unique } from "./support.mjs";
+import { client, ENDPOINT, newTable, Proxy as Gateway, unique } from "./support.mjs";
 
 interface Stock {
   left: number;
   bins: unknown[];
-  note?: null;
 }
 
 type Result = { readonly json: unknown; readonly exactJson?: unknown } | null | undefined;
@@ -26,27 +22,13 @@ beforeEach(() => {
   delete process.env.TRIVET_ROW_JSON;
 });
 
-/** A client of a newly loaded library, which has not given its warning yet. */
-function newProgram(t: TestContext, rowJson?: ConnectOptions["rowJson"]): { db: Client; warnings: string[] } {
-  const load = createRequire(import.meta.url);
-  const folder = dirname(load.resolve("trivet"));
-  for (const path of Object.keys(load.cache)) if (path.startsWith(folder)) Reflect.deleteProperty(load.cache, path);
-  const library = load("trivet") as { connect: typeof connect };
-
-  const warnings: string[] = [];
-  const onWarning = ({ message }: Error) => warnings.push(message);
-  const db = library.connect(ENDPOINT, { timeoutMs: TIMEOUT_MS, rowJson, onWarning });
-  t.after(() => db.close());
-  return { db, warnings };
-}
-
-/** The meaning that a result with the value `STOCK` shows after a change. */
-function meaningOf(result: Result): string | undefined {
-  ok(result);
+/** Changes the documents of a result with the value `STOCK`, which no other result may share. */
+function checkKeepsChanges(result: Result, name?: string): void {
+  ok(result, name);
   (result.json as Stock).bins.push(2);
-  (result.exactJson as Stock).bins.push(2);
-  deepEqual(result.json, result.exactJson);
-  return { "1": "copy", "1,2": "shared" }[(result.json as Stock).bins.join()];
+  (result.exactJson as Stock).bins.push(3);
+  deepEqual(result.json, { ...STOCK, bins: [1, 2] }, name);
+  deepEqual(result.exactJson, { ...STOCK, bins: [1, 3] }, name);
 }
 
 async function* resultsOfTables(db: Client, name: string): AsyncGenerator<Result> {
@@ -103,127 +85,65 @@ async function* resultsOfQueues(db: Client): AsyncGenerator<Result> {
   yield handled[0];
 }
 
-for (const rowJson of ["copy", "shared"] as const) {
-  test(`the option ${rowJson} wins in every result, and in its clones and proxies`, async (t) => {
-    process.env.TRIVET_ROW_JSON = rowJson === "copy" ? "shared" : "copy";
-    const gateway = await Gateway.start(t);
-    gateway.cut("down");
-    const offline = client(t, gateway.address, { rowJson, timeoutMs: 50 }).table("t").with({ orValue: STOCK });
-    const results: Result[] = [await offline.get("k"), ...(await offline.getMany(["k"]))];
+test("each result, clone and proxy has one document of its own", async (t) => {
+  const gateway = await Gateway.start(t);
+  gateway.cut("down");
+  const offline = client(t, gateway.address, { timeoutMs: 50 }).table("t").with({ orValue: STOCK });
+  const results: Result[] = [await offline.get("k"), ...(await offline.getMany(["k"]))];
 
-    const db = client(t, ENDPOINT, { rowJson, nearCacheBytes: 1 << 20 });
-    const { name } = await newTable();
-    for (const source of [resultsOfTables, resultsOfWrites, resultsOfCaches, resultsOfQueues])
-      for await (const result of source(db, name)) results.push(result);
+  const warnings: string[] = [];
+  const db = client(t, ENDPOINT, { nearCacheBytes: 1 << 20, onWarning: ({ message }) => warnings.push(message) });
+  const { name } = await newTable();
+  for (const source of [resultsOfTables, resultsOfWrites, resultsOfCaches, resultsOfQueues])
+    for await (const result of source(db, name)) results.push(result);
 
-    for (const [index, result] of results.entries()) {
-      ok(result, `result ${index}`);
-      const clone = Object.assign(Object.create(Reflect.getPrototypeOf(result)) as object, result);
-      deepEqual([result, clone, new Proxy(result, {})].map(meaningOf), [rowJson, rowJson, rowJson], `result ${index}`);
-    }
-  });
-
-  test(`the variable ${rowJson} applies to clients and deep clones, and keeps digits`, async (t) => {
-    process.env.TRIVET_ROW_JSON = rowJson;
-    const { db, warnings } = newProgram(t);
-    const table = db.table<object>(stock.name);
-    const row = await table.get("k");
-    ok(row);
-    const clone = Object.setPrototypeOf(structuredClone(row), Reflect.getPrototypeOf(row)) as Result;
-    deepEqual([meaningOf(row), meaningOf(clone), warnings], [rowJson, rowJson, []]);
-
-    const ifVersion = await table.put("price", '{"net":12.50}');
-    await table.put("price", { ...(await table.get("price"))?.json, n: 1 }, { ifVersion });
-    equal((await table.get("price"))?.text, '{"net":12.50,"n":1}');
-  });
-}
-
-test("a bad choice is refused", () => {
-  for (const bad of ["Copy", "", true, null])
-    throws(() => connect(ENDPOINT, { rowJson: bad as "copy" }), /RangeError: rowJson is .*"shared".*"copy"/);
-
-  process.env.TRIVET_ROW_JSON = "clone";
-  throws(() => connect(ENDPOINT), /TRIVET_ROW_JSON is "clone"/);
-  connect(ENDPOINT, { rowJson: "copy" }).close();
-});
-
-test("a process with two clients prints one warning", async () => {
-  const program = `for (const left of [1, 2])
-    require("trivet").connect().table("${stock.name}").get("k", { timeoutMs: ${TIMEOUT_MS} })
-      .then((row) => { row.json.left = left; return row.json; });`;
-  const { stderr } = await run(process.execPath, ["-e", program], { env: { ...process.env, TRIVET_ROW_JSON: "" } });
-  equal(stderr.match(/TrivetWarning: row.json/g)?.length, 1);
-  match(stderr, /TRIVET_ROW_JSON=copy/);
-});
-
-test("unusual documents and the library's own changes cause no warning", async (t) => {
-  const { db, warnings } = newProgram(t);
-  const table = db.table<Stock>(stock.name);
-  const deep = "[".repeat(20_000) + "]".repeat(20_000);
-  for (const value of ["1e999", "-0", "12.50", "9".repeat(40), `0.${"3".repeat(40)}`, "null", "{}", deep]) {
-    await table.put("unusual", `{"a":0,"a":${value},"__proto__":[${value}]}`);
-    const row = await table.get("unusual");
-    ok(row && Object.is(row.json, row.json));
+  warnings.length = 0;
+  for (const [index, result] of results.entries()) {
+    ok(result, `result ${index}`);
+    const clone = Object.assign(Object.create(Reflect.getPrototypeOf(result)) as object, result);
+    for (const each of [result, clone, new Proxy(result, {})]) checkKeepsChanges(each, `result ${index}`);
   }
-
-  const updated = await table.update("sold", (old) => Object.assign(old, { left: 4 }), { default: STOCK });
-  deepEqual([updated.json.left, updated.json.bins, warnings], [4, [1], []]);
+  deepEqual(warnings, []);
 });
 
-test("a document outlives the erasure of its bytes", async (t) => {
-  const { db, warnings } = newProgram(t);
-  const row = await db.table(stock.name).get("k");
-  ok(row?.json);
-  row.value.fill(0);
-  deepEqual([row.json, warnings], [STOCK, []]);
-});
-
-test("a large document is compared rarely, but its change is found", async (t) => {
-  const { db, warnings } = newProgram(t);
-  await stock.put("large", { left: 0, text: "x".repeat(99 * 512) });
-  const row = await db.table<{ text?: string }>(stock.name).get("large");
+test("a clone of a document keeps its digits in a put with the version of its row", async () => {
+  const table = await newTable<{ n: number }>();
+  await table.put("k", '{"net":12.50,"n":1}');
+  const row = await table.get("k");
   ok(row);
-  const get = t.mock.fn(() => 0);
-  const document = Object.defineProperty(row.json, "left", { get });
-  ok(range(1000).every(() => row.json === document));
-  deepEqual([get.mock.callCount(), warnings], [16 + 10, []]);
+  const changed = structuredClone(row.json);
+  changed.n += 1;
 
-  delete document.text;
-  ok(range(100).every(() => row.json === document));
-  equal(warnings.length, 1);
+  await table.put("k", changed, { ifVersion: row.version });
+  deepEqual([row.json.n, (await table.get("k"))?.text], [1, '{"net":12.50,"n":2}']);
 });
 
-function edit(document: Stock, kind: number, number: number): void {
-  if (kind === 0) document.left = 5 + number;
-  else if (kind === 1) document.bins.splice(1, 1, ...range(number));
-  else if (number) document.note = null;
-  else delete document.note;
-}
+test("a program that asks for copies cannot connect", () => {
+  for (const given of ["copy", "", true, null])
+    throws(
+      () => connect(ENDPOINT, { rowJson: given as "shared" }),
+      /^RangeError: rowJson is .*structuredClone\(row\.json\).*remove rowJson$/,
+    );
 
-for (const meaning of ["copy", "shared", undefined] as const) {
-  test(`random programs agree with a model of ${meaning ?? "the default"}`, async (t) => {
-    const random = seeded(7);
-    for (const program of range(20)) {
-      const { db, warnings } = newProgram(t, meaning);
-      const found = await db.table<Stock>(stock.name).getMany(["k", "k"]);
-      const rows = found.map((row) => ({ row, shared: structuredClone(STOCK) }));
-      const held: [real: Stock, model: Stock][] = [];
-      let hasReturnedChange = false;
+  process.env.TRIVET_ROW_JSON = "copy";
+  throws(() => connect(ENDPOINT), /TRIVET_ROW_JSON is "copy".*structuredClone\(row\.json\).*remove TRIVET_ROW_JSON$/);
+});
 
-      for (const step of range(30)) {
-        if (step > 0 && random(2)) {
-          const how = [random(3), random(2)] as const;
-          for (const document of held[random(held.length)] ?? []) edit(document, ...how);
-        } else {
-          const drawn = rows[random(rows.length)];
-          ok(drawn?.row);
-          const model = meaning === "copy" ? structuredClone(STOCK) : drawn.shared;
-          held.push([drawn.row.json, model]);
-          hasReturnedChange ||= !isDeepStrictEqual(model, STOCK);
-        }
-        for (const [real, model] of held) deepEqual(real, model, `program ${program}`);
-        equal(warnings.length, Number(meaning === undefined && hasReturnedChange), `program ${program}`);
-      }
-    }
-  });
-}
+test("a program may ask for a shared document", async (t) => {
+  for (const [rowJson, variable] of [
+    ["shared", "copy"],
+    [undefined, "shared"],
+    [undefined, ""],
+  ] as const) {
+    process.env.TRIVET_ROW_JSON = variable;
+    checkKeepsChanges(await client(t, ENDPOINT, { rowJson }).table(stock.name).get("k"));
+  }
+});
+
+test("a document outlives the erasure of its bytes", async () => {
+  const row = await stock.get("k");
+  ok(row?.json);
+  const document = row.json;
+  row.value.fill(0);
+  equal(row.json, document);
+});

@@ -1,6 +1,6 @@
 // Retries, failures of connections, TLS, and the life of the process.
 
-import { deepEqual, doesNotMatch, equal, match, ok, rejects } from "node:assert/strict";
+import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -315,8 +315,6 @@ test("the examples of the manual print what it says", async (t) => {
   await trivet(["cert", "ca", "--out", join(folder, "ca")]);
   const binary = process.env.TRIVET_BINARY ?? "trivet";
   const args = ["dev", "--", process.execPath, join(process.cwd(), "tests/examples.mjs")];
-  const env = { ...process.env, TRIVET_ROW_JSON: "" };
-  const { stdout, stderr } = await run(binary, args, { cwd: join(folder, "ca"), env });
+  const { stdout } = await run(binary, args, { cwd: join(folder, "ca") });
   match(stdout, /ran [1-9]\d* examples/);
-  doesNotMatch(stderr, /TRIVET_ROW_JSON/);
 });

@@ -7,7 +7,6 @@ from typing import Any, get_args
 
 from trivet import results
 from trivet._core import documents
-from trivet._core.row_json import Choice
 from trivet._proto import admin, kv, orders, queue
 from trivet.results import Row
 
@@ -84,11 +83,11 @@ def version(found: kv.Row) -> results.Version:
     return results.Version(found.key, found.value if found.HasField("value") else None, found.version, expiry(found))
 
 
-def change(found: kv.Change, cursor: str, row_json: Choice) -> results.Change:
+def change(found: kv.Change, cursor: str) -> results.Change:
     """A change."""
     value = found.value if found.HasField("value") else None
-    previous = row_json.apply(row(found.key, found.previous)) if found.HasField("previous") else None
-    return row_json.apply(results.Change(found.key, value, found.version, expiry(found), previous, cursor))
+    previous = row(found.key, found.previous) if found.HasField("previous") else None
+    return results.Change(found.key, value, found.version, expiry(found), previous, cursor)
 
 
 def table(info: admin.TableInfo) -> results.TableInfo:

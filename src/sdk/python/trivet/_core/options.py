@@ -15,7 +15,6 @@ from urllib.parse import quote
 import grpc
 
 from trivet._core import clock, inputs
-from trivet._core.row_json import Choice, choose
 from trivet._proto import kv
 
 Class = Literal["bulk", "normal", "critical"]
@@ -56,7 +55,6 @@ class Settings:
     ca: bytes | None
     identity: tuple[bytes, bytes] | None = field(repr=False)
     token: str | None = field(repr=False)
-    row_json: Choice
 
     def credentials(self) -> grpc.ChannelCredentials | None:
         """The credentials of a channel. `None` without TLS."""
@@ -78,7 +76,6 @@ def settings(
     token: str | None,
     server_name: str,
     near_cache_bytes: int,
-    row_json: object,
 ) -> Settings:
     """Checks the arguments of `connect`. The environment's identity belongs to the environment's endpoints."""
     if endpoints is None:
@@ -105,8 +102,18 @@ def settings(
         if authority is None:
             raise ValueError("a token needs TLS, or others could read it: also pass ca")
     cache = inputs.integer("near_cache_bytes", near_cache_bytes)
-    choice = Choice(choose(row_json))
-    return Settings(names, cache, inputs.text("server_name", server_name), authority, identity, token, choice)
+    return Settings(names, cache, inputs.text("server_name", server_name), authority, identity, token)
+
+
+def check_row_json(argument: object) -> None:
+    """Refuses a program that expects a new document from each use of `row.json`. It could skip its writes."""
+    name = "TRIVET_ROW_JSON" if argument is None else "row_json"
+    given = (os.environ.get(name) or "shared") if argument is None else argument
+    if given != "shared":
+        raise ValueError(
+            f"{name} is {given!r}, but each use of row.json returns the same document: where the program needs the "
+            f"stored value too, change a copy.deepcopy(row.json); then remove {name}"
+        )
 
 
 def _endpoint(given: object) -> str:

@@ -7,7 +7,6 @@ from decimal import Decimal
 from trivet._core import decode, inputs
 from trivet._core.documents import to_json
 from trivet._core.inputs import OMITTED, Key, Omitted, Seconds, Where
-from trivet._core.row_json import Choice
 from trivet._proto import kv, queue
 from trivet.errors import AlreadyExists, Conflict, OutOfBounds
 from trivet.results import Written
@@ -106,9 +105,7 @@ def job(name: str, key: str, body: object, delay: Seconds, attempts: int, priori
     )
 
 
-def outcome(
-    answer: kv.WriteResponse, tests: Sequence[kv.Condition], operations: Sequence[kv.Operation], row_json: Choice
-) -> Written:
+def outcome(answer: kv.WriteResponse, tests: Sequence[kv.Condition], operations: Sequence[kv.Operation]) -> Written:
     """The result of a write. Raises `Conflict` if it was not applied."""
     if answer.applied:
         return Written(answer.version, [sum_.value for sum_ in answer.integers if sum_.HasField("value")])
@@ -130,5 +127,5 @@ def outcome(
         else:
             error = OutOfBounds(f"the key {key!r} would get a sum beyond its bounds")
         error.operation = observed.operation
-    error.current = row_json.apply(decode.row(key, observed.current)) if observed.HasField("current") else None
+    error.current = decode.row(key, observed.current) if observed.HasField("current") else None
     raise error

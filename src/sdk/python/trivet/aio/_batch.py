@@ -36,7 +36,7 @@ async def write(
     request = kv.WriteRequest(table=table, request=core.request_id(), conditions=tests, operations=operations)
     keys = [(table, operation.key) for operation in operations] + [(table, test.key) for test in tests]
     answer = await core.write(methods.BATCH, request, origin, keys, deadline)
-    return writes.outcome(answer, tests, operations, core.row_json)
+    return writes.outcome(answer, tests, operations)
 
 
 async def commit(core: Core, origin: Origin, buffer: Buffer, deadline: float | None = None) -> Written:
@@ -57,7 +57,7 @@ async def commit(core: Core, origin: Origin, buffer: Buffer, deadline: float | N
         answer = await core.write(method, transaction, origin, keys, deadline)
     del answer.integers[len(buffer.operations) :]
     tests = [test for _, test in buffer.conditions]
-    return writes.outcome(answer, tests, [op for _, op in buffer.operations], core.row_json)
+    return writes.outcome(answer, tests, [op for _, op in buffer.operations])
 
 
 async def pause_after_conflict(pauses: Backoff, deadline: float, origin: Origin) -> None:
@@ -154,7 +154,7 @@ class Transaction(Writes):
         row = copy.copy(self._read.get(name))
         for operation in self._buffer.own_operations(*name)[0]:
             row = row_after(row, operation)
-        return self._core.row_json.apply(row)
+        return row
 
     def _validation(self) -> Buffer:
         """Conditions that hold if no key has changed since it was read."""

@@ -46,7 +46,7 @@ def connect(
     token: str | None = None,
     server_name: str = "node.trivet",
     near_cache_bytes: int = 0,
-    row_json: Literal["shared", "copy"] | None = None,
+    row_json: Literal["shared"] | None = None,
 ) -> "Client":
     """Returns a client, which connects at its first call.
 
@@ -58,12 +58,11 @@ def connect(
 
     `near_cache_bytes` is the memory for recent answers, which serve reads with `max_age`.
 
-    `row_json` says what `json` and `exact_json` of a result give: with `"shared"` the same object at each use, and with
-    `"copy"` a new one, as in version 0.4. The default is `TRIVET_ROW_JSON`. Without either, the object is shared, and
-    the process gets one `RuntimeWarning` when a result returns an object that was changed.
+    `row_json` and `TRIVET_ROW_JSON` change nothing. A value other than `"shared"` raises `ValueError`.
     """
     origin = Origin(inputs.seconds("timeout", timeout, 0.001, options.TIMEOUT_MAX))
-    settings = options.settings(endpoints, ca, cert, token, server_name, near_cache_bytes, row_json)
+    options.check_row_json(row_json)
+    settings = options.settings(endpoints, ca, cert, token, server_name, near_cache_bytes)
     if settings.ca is None and server_name != "node.trivet":
         LOG.warning("server_name has no effect, and the client connects without TLS: also pass ca")
     return Client(Cores(settings), origin)

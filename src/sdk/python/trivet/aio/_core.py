@@ -50,7 +50,6 @@ class Core:
         self.map = self.nodes.map
         self.outages = Outages()
         self.probes = Probes(self.nodes, self.outages, self.tasks)
-        self.row_json = settings.row_json
         self.near = NearCache(settings.near_cache_bytes) if settings.near_cache_bytes else None
         self.reading: dict[Name, runtime.Event] = {}
         """The keys that callers are reading for the near cache."""
@@ -281,7 +280,6 @@ class Cores:
         self._settings = settings
         self.new_core: Callable[[Settings], Core] = Core
         """The fixtures for pytest replace it."""
-        self.row_json = settings.row_json
         self._cores: dict[Hashable, tuple[int, Core]] = {}
         self.closed = False
         # The garbage collector may interrupt a thread that holds one of gRPC's locks.

@@ -242,7 +242,7 @@ class Queue(Handle):
         return self._job_of(await self._cores.current().call(method, request, self._origin))
 
     def _job_of(self, message: queue.Job) -> Job:
-        return self._cores.row_json.apply(decode.job(message))
+        return decode.job(message)
 
 
 def _check_size(job: queue.PutRequest) -> None:

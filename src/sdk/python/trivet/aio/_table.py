@@ -73,8 +73,8 @@ class Table(Reader):
         as_of: int | datetime | None = None,
     ) -> Row | None:
         """Reads a key, or returns `None` if it is absent. The options replace the handle's level; see `at`."""
-        row = await self._get(self.name, inputs.key(key), self._level.replaced(max_age, at_least, as_of), self._default)
-        return self._cores.row_json.apply(row)
+        level = self._level.replaced(max_age, at_least, as_of)
+        return await self._get(self.name, inputs.key(key), level, self._default)
 
     async def get_many(
         self,
@@ -89,7 +89,7 @@ class Table(Reader):
         rows = await ManyKeys(self, self._level.replaced(max_age, at_least, as_of)).read(wanted)
         if rows and rows[0] is None:
             self._cores.current().explain_miss(self.name, wanted[0])
-        return [self._cores.row_json.apply(row) for row in rows]
+        return rows
 
     async def get_unless(self, key: Key, version: int) -> Row | Literal["unchanged"] | None:
         """Reads a key at the handle's level, but returns `"unchanged"` if the key still has this version.
@@ -100,7 +100,7 @@ class Table(Reader):
         core, strict = self._cores.current(), self._with(_older=None)
         build = partial(kv.GetRequest, table=self.name, key=stored, unless_version=known)
         answer = await strict._read(core, methods.GET, build, self._level, core.map.locate(self.name, stored))
-        row = core.row_json.apply(decode.found_row(stored, answer))
+        row = decode.found_row(stored, answer)
         return "unchanged" if row and row.version == known else row
 
     async def put(
@@ -165,7 +165,7 @@ class Table(Reader):
             table=self.name, key=stored, delta=by, min=at_least, request=core.request_id()
         )
         answer = await core.write(methods.INCREMENT_AT_LEAST, request, self._origin, [(self.name, stored)])
-        return writes.outcome(answer, [], [operation], core.row_json).sums[0]
+        return writes.outcome(answer, [], [operation]).sums[0]
 
     async def patch(
         self,
@@ -255,8 +255,8 @@ class Table(Reader):
             value = to_json(new).encode()
             try:
                 if row and ttl is None:
-                    return self._cores.row_json.apply(await self._keep_expiry(row, value, deadline))
-                return self._cores.row_json.apply(await self._overwrite(stored, row, value, ttl, deadline))
+                    return await self._keep_expiry(row, value, deadline)
+                return await self._overwrite(stored, row, value, ttl, deadline)
             except Conflict:
                 await pause_after_conflict(pauses, deadline, self._origin)
 
@@ -328,7 +328,7 @@ class Table(Reader):
         """
         runtime.check_callback("loader", loader)
         stored, policy = inputs.key(key), Policy.of(ttl, absent_ttl, stale_if_error, load_timeout, spread)
-        return self._cores.row_json.apply(await get_or_load(self, stored, loader, policy))
+        return await get_or_load(self, stored, loader, policy)
 
     def scan(
         self,
@@ -359,7 +359,7 @@ class Table(Reader):
             page = await self._page(method, request, tests, cursor, limit)
             warnings.log(page, limit)
             freshness = decode.age_of(page.header), page.header.degraded, decode.source_age_of(page.header)
-            rows = [self._cores.row_json.apply(decode.row(row.key, row, *freshness)) for row in page.rows]
+            rows = [decode.row(row.key, row, *freshness) for row in page.rows]
             return rows, page.cursor or None
 
         return Pages(fetch, limit, cursor)
@@ -424,7 +424,7 @@ class Table(Reader):
         async def fetch(cursor: bytes, limit: int) -> tuple[list[ViewRow], bytes | None]:
             page = await self._page(method, request, tests, cursor, limit)
             warnings.log(page, limit)
-            rows = [self._cores.row_json.apply(decode.view_row(row, page.header)) for row in page.rows]
+            rows = [decode.view_row(row, page.header) for row in page.rows]
             return rows, page.cursor or None
 
         return Pages(fetch, limit, cursor)
@@ -443,7 +443,7 @@ class Table(Reader):
             request = kv.HistoryRequest(table=self.name, key=stored, limit=limit, before=older, partial=True)
             page = await core.call(methods.HISTORY, request, self._origin, core.map.locate(self.name, stored))
             more = page.rows and (page.HasField("cursor") or len(page.rows) == limit)
-            rows = [self._cores.row_json.apply(decode.version(row)) for row in page.rows]
+            rows = [decode.version(row) for row in page.rows]
             return rows, b"%d" % page.rows[-1].version if more else None
 
         return Pages(fetch, limit, cursor)

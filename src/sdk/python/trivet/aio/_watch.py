@@ -153,8 +153,8 @@ class Watch:
         end = inputs.cursor_text(page.cursor)
         if page.changes:
             start = self._position or f"{AFTER}{min(change.version for change in page.changes) - 1}"
-            self._changes.extend(decode.change(change, start, core.row_json) for change in page.changes[:-1])
-            self._changes.append(decode.change(page.changes[-1], end, core.row_json))
+            self._changes.extend(decode.change(change, start) for change in page.changes[:-1])
+            self._changes.append(decode.change(page.changes[-1], end))
             self._cursor = start
         else:
             self._cursor = end

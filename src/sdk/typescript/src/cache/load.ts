@@ -141,7 +141,7 @@ export class Load {
     const place = placeOf(this.table, this.key);
     for (let flights = 1; ; flights++) {
       const found = await this.read({ ...this.scope, readsEntry: true });
-      if (found && isUsable(found.entry)) return this.store.core.rowJson.apply(new Loaded<T>(found.entry, "cache"));
+      if (found && isUsable(found.entry)) return new Loaded<T>(found.entry, "cache");
 
       const enclosing = this.store.nesting.enclosing();
       if (enclosing.includes(place)) {
@@ -156,7 +156,7 @@ export class Load {
       );
       if (joined && !outcome.isShareable && flights < FLIGHTS_MAX) continue;
       if ("error" in outcome) throw outcome.error;
-      return this.store.core.rowJson.apply(new Loaded<T>(outcome.entry, outcome.source));
+      return new Loaded<T>(outcome.entry, outcome.source);
     }
   }
 

@@ -289,7 +289,7 @@ export class Queue<T = unknown> {
 
   /** @internal */
   private jobOf(message: QueueJob): Job<T> {
-    return this.core.rowJson.apply(new Job<T>(message));
+    return new Job<T>(message);
   }
 }
 

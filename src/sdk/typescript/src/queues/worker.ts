@@ -173,7 +173,7 @@ export class Worker<T> {
         this.core.closed,
       )) {
         if (queueMissing) this.warnOnce(failure("UNKNOWN_TABLE", "it does not exist; the first job creates it"));
-        else this.start(jobs.map((job) => this.core.rowJson.apply(new Job<T>(job))));
+        else this.start(jobs.map((job) => new Job<T>(job)));
         if (jobs.length > 0) deliveredAt = now();
       }
       if (!stream.writableEnded) throw failure("NOT_READY", `${link.endpoint.address} has ended the stream`);

@@ -217,7 +217,7 @@ export function lookup<T>(
   return new Pages(options, async (cursor, left) => {
     const page = await lookupPage(store, scope, table, { ...request, cursor, limit: pageSize(left) });
     report(page, left);
-    const items = page.rows.map((row) => store.core.rowJson.apply(new ViewRow<T>(row, page.header)));
+    const items = page.rows.map((row) => new ViewRow<T>(row, page.header));
     return { items, cursor: page.cursor };
   });
 }
@@ -251,7 +251,7 @@ export function history<T>(
     const oldest = rows.at(-1)?.version;
     const items = rows.map((row) => ({
       version: row.version,
-      row: store.core.rowJson.apply(rowOrNull<T>(key, row, header)),
+      row: rowOrNull<T>(key, row, header),
     }));
     return { items, cursor: oldest === undefined ? undefined : Buffer.from(String(oldest)) };
   });

@@ -78,8 +78,7 @@ export class Store {
 
   /** The row of a read. A put with its version keeps the digits of its numbers. */
   rowOf<T>(table: string, key: Buffer, found: Stored, freshness: Freshness | undefined): Row<T> {
-    const row = new Row<T>(key, found, freshness, (json) => this.spellings.add(table, key, found.version, json));
-    return this.core.rowJson.apply(row);
+    return new Row<T>(key, found, freshness, (json) => this.spellings.add(table, key, found.version, json));
   }
 
   private async fetch(scope: Scope, table: string, key: Buffer, hasDefault: boolean): Promise<GetResponse> {
@@ -279,7 +278,6 @@ function isLarge(conditions: ConditionInit[], operations: OperationInit[]): bool
 
 /** The error for a write that was not applied. `indexes` maps the conditions to those of the caller. */
 export function conflictOf(
-  core: Core,
   { observed }: WriteResponse,
   conditions: ConditionInit[],
   operations: OperationInit[],
@@ -296,7 +294,7 @@ export function conflictOf(
   const isBound = key !== undefined && operation !== undefined && !operations[operation]?.expire;
   const cause = key ? `the key ${JSON.stringify(key.toString())} ${why}` : "the queue already knows the key of a job";
   const error = conflict(`${cause}; nothing was written`, isBound ? OutOfBounds : Conflict);
-  error.current = key && core.rowJson.apply(rowOrNull(key, current));
+  error.current = key && rowOrNull(key, current);
   error.condition = operation === undefined ? (indexes?.[condition] ?? condition) : undefined;
   error.operation = operation;
   return error;

@@ -123,7 +123,7 @@ export class Table<T = unknown> {
     } catch (error) {
       if (orValue === undefined || !isOutage(error)) throw error;
       const fallback = { value: Buffer.from(orValue), version: 0n };
-      return this.store.core.rowJson.apply(new Row<T>(bytes, fallback, { ageUs: undefined, degraded: true }));
+      return new Row<T>(bytes, fallback, { ageUs: undefined, degraded: true });
     }
   }
 
@@ -325,7 +325,7 @@ export class Table<T = unknown> {
     indexes?: number[],
   ): Promise<WriteResponse> {
     const response = await this.store.write(scope, this.name, conditions, operations);
-    if (!response.applied) throw conflictOf(this.store.core, response, conditions, operations, indexes);
+    if (!response.applied) throw conflictOf(response, conditions, operations, indexes);
     return response;
   }
 }

@@ -137,7 +137,7 @@ class Run implements Transaction {
     }
     const copy = state && { ...state, value: Buffer.from(state.value) };
     const keepDigits = (json: string): unknown => this.spellings.set(placeOf(table, key), new Spelling(json));
-    return this.store.core.rowJson.apply(rowOrNull<T>(key, copy, undefined, keepDigits));
+    return rowOrNull<T>(key, copy, undefined, keepDigits);
   }
 
   private read(table: string, key: Buffer): Promise<Stored | undefined> {
@@ -250,7 +250,6 @@ function conflictOfDraft(
   indexes?: number[],
 ): Conflict {
   return conflictOf(
-    store.core,
     response,
     conditions.map((each) => each.condition),
     operations.map((each) => each.operation),

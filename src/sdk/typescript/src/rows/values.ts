@@ -3,7 +3,6 @@
 import * as check from "../check.js";
 import type { Decimal } from "./decimal.js";
 import { parseExactJson, parseJson, toJson, UTF8 } from "./json.js";
-import { ChangeDetector, RowJson } from "./row-json.js";
 import { Adopting, type Spelling } from "./spelling.js";
 
 /** A key, a tag or a prefix. A string is stored as UTF-8. */
@@ -25,8 +24,6 @@ export type Exact<T> = T extends number
 interface Documents {
   json?: unknown;
   exactJson?: unknown;
-  /** Watches `json` if the program has not chosen its meaning. */
-  detector?: ChangeDetector;
   /** The parsed text, if it may have numbers that JavaScript writes differently. Each use of `json` reports it. */
   unusual?: string;
   readonly onUnusual?: (json: string) => void;
@@ -73,7 +70,6 @@ export abstract class Content<T> {
     Object.defineProperty(this.prototype, "exactJson", {
       configurable: true,
       get(this: Content<unknown>) {
-        if (RowJson.of(this.content).meaning === "copy") return parseExactJson(this.content);
         return (WithDocuments.of(this).exactJson ??= parseExactJson(this.content));
       },
     });
@@ -81,7 +77,7 @@ export abstract class Content<T> {
 
   /** @internal */
   constructor(onUnusual?: (json: string) => void) {
-    new WithDocuments(this, { json: undefined, detector: undefined, unusual: undefined, onUnusual });
+    new WithDocuments(this, { json: undefined, unusual: undefined, onUnusual });
   }
 
   /** @internal */
@@ -93,29 +89,17 @@ export abstract class Content<T> {
   }
 
   /**
-   * The bytes as JSON. Each use returns the same document, or a new one with `rowJson: "copy"`. An integer beyond
+   * The bytes as JSON. Each use returns the same document, with your changes. An integer beyond
    * `Number.MAX_SAFE_INTEGER` is a `bigint`. The type is not checked. Throws a `SyntaxError` if they are not JSON.
    */
   get json(): T {
     const documents = WithDocuments.of(this);
-    if (documents.json) {
-      documents.detector?.noteReread(documents.json, this.content);
-      reread = { json: documents.json, content: this.content };
-    }
+    if (documents.json) reread = { json: documents.json, content: this.content };
 
-    const json = documents.json ?? parseInto(documents, this.content);
+    documents.json ??= parseJson(this.content, (text) => (documents.unusual = text));
     if (documents.unusual !== undefined) documents.onUnusual?.(documents.unusual);
-    return json as T;
+    return documents.json as T;
   }
-}
-
-/** Parses the bytes of a result, and keeps the document unless each use gets a copy. */
-function parseInto(documents: Documents, content: Buffer): unknown {
-  const rowJson = RowJson.of(content);
-  const json = parseJson(content, (text) => (documents.unusual = text));
-  if (rowJson.meaning !== "copy") documents.json = json;
-  if (rowJson.meaning === undefined) documents.detector = new ChangeDetector(rowJson);
-  return json;
 }
 
 /** @internal */

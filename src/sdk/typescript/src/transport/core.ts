@@ -8,7 +8,6 @@ import { crc32 } from "../crc32.js";
 import { failure, TrivetError } from "../errors.js";
 import { type Answer, type CallInit, encodeCall, type Header, type RequestIdInit } from "../generated/messages.js";
 import { CLASSES, type Scope, TIMEOUT_MS } from "../options.js";
-import type { RowJson } from "../rows/row-json.js";
 import { KnownRules } from "../rules/known.js";
 import { abortable, jitter, linked, now, sleep, wallClock } from "../time.js";
 import { encode, type Method } from "../wire/codec.js";
@@ -76,8 +75,6 @@ export class Core {
     identity: Identity,
     /** Receives the errors that no caller waits for. */
     readonly warn: (error: Error) => void,
-    /** Every result that has `json` passes through this. */
-    readonly rowJson: RowJson,
   ) {
     this.nodes = new Nodes(endpoints, identity, (rules) => {
       this.rules.learn(rules);
