@@ -227,31 +227,23 @@ def test_steps_keep_their_effects_and_return_the_stock(db, name):
     assert stock.get(name).json == 2
 
 
-def test_new_fields_are_not_sent_below_their_feature_level(connect, unready):
-    orders, order = connect(unready.endpoint).orders, {"key": "k", "user": "ana", "amount": 1}
-    rule = StepRule(status="paid", after=["paid"])
-    for call in [
-        lambda: orders.create(currency="EUR", **order),
-        lambda: orders.create(items=[Item("post", no_stock=True)], **order),
-        lambda: orders.create_credit_note(currency="EUR", **order),
-        lambda: orders.checkout(currency="EUR", items={"tea": 1}, **order),
-        lambda: orders.checkout(items=[Item("post", no_stock=True)], **order),
-        lambda: orders.transition("o", "paid", who="w", if_revision=0),
-        lambda: orders.update("o", who="w", to="paid", if_revision=0),
-        lambda: orders.update("o", who="w", user="ben"),
-        lambda: orders.update("o", who="w", jobs={"pack": ""}),
-        lambda: orders.set_steps({"step": dataclasses.replace(rule, ends_timeout=True)}),
-        lambda: orders.set_steps({"step": dataclasses.replace(rule, returns_stock=True)}),
-        lambda: orders.get_by_key("k"),
+def test_each_read_of_orders_obeys_the_bound_on_the_source_age(trivet_db):
+    db = trivet_db.within(TIMEOUT)
+    order = db.orders.create(key="k", user="ana", amount=1)
+    db.table("product_base").put("tea", {"title": "Tea"})
+    bounded = db.orders.max_source_age(60)
+    for read in [
+        lambda: bounded.get(order.id),
+        lambda: bounded.get_by_key("k"),
+        lambda: bounded.of_user("ana").all(),
+        lambda: bounded.stats("ana"),
+        lambda: bounded.stats("ana", with_archived=True),
+        lambda: bounded.product("tea"),
+        lambda: bounded.page(),
+        lambda: bounded.page(user="ana"),
     ]:
-        with pytest.raises(trivet.Invalid, match="feature level 5"):
-            call()
-    assert set(unready.calls) <= {"Topology", "Check"}
-
-
-def test_a_client_notices_an_upgrade_of_the_cluster(admin, name, monkeypatch):
-    monkeypatch.setattr(admin._cores.current().map, "level", 4)
-    assert admin.orders.create(key=name, user=name, amount=1, currency="EUR").currency == "EUR"
+        with pytest.raises(trivet.Unavailable, match="SOURCE_BEHIND"):
+            read()
 
 
 def test_the_fixture_takes_orders_of_several_threads_at_once(trivet_db):

@@ -169,21 +169,21 @@ def test_each_reason_has_its_documented_kind():
     assert len(rows) > 40 and [(reason, failures.error_of(reason, "").kind) for reason, _ in rows] == rows
 
 
-def test_answers_of_other_releases_are_understood():
+def test_statuses_with_details_and_unknown_values_are_understood():
     def field(number, content):
         return bytes([number << 3 | 2, len(content)]) + content
 
-    info = field(1, b"type.googleapis.com/google.rpc.ErrorInfo") + field(
-        2, field(1, b"NO_QUORUM") + field(2, b"trivet")
-    )
-    old = failures.of_status(StatusCode.UNAVAILABLE, "", [("grpc-status-details-bin", field(3, info))])
-    new = failures.of_status(StatusCode.RESOURCE_EXHAUSTED, "", [("trivet-reason", "FROM_THE_FUTURE")])
-    assert (old.reason, new.reason, new.kind) == ("NO_QUORUM", "FROM_THE_FUTURE", "back off")
+    def status(reason, detail):
+        trailers = [("trivet-reason", reason), ("grpc-status-details-bin", field(3, detail))]
+        return failures.of_status(StatusCode.RESOURCE_EXHAUSTED, "", trailers)
+
+    two_seconds = field(1, b"type.googleapis.com/google.rpc.RetryInfo") + field(2, field(1, b"\x08\x02"))
+    new = status("FROM_THE_FUTURE", two_seconds)
+    assert (new.reason, new.kind, new.retry_after) == ("FROM_THE_FUTURE", "back off", 2)
     assert decode.job(queue.Job(state=99)).state == "unknown"
     seeded = random.Random(1)
     for _ in range(500):
-        garbage = [("grpc-status-details-bin", field(3, seeded.randbytes(seeded.randrange(8))))]
-        assert isinstance(failures.of_status(StatusCode.INTERNAL, "", garbage), failures.NoAnswer)
+        assert status("OVERLOADED", seeded.randbytes(seeded.randrange(8))).retry_after is None
 
 
 def test_a_write_that_may_have_taken_effect_never_ends_with_a_definite_error():

@@ -48,14 +48,12 @@ def test_a_failed_condition_raises_conflict_with_the_current_row(table):
     assert table.get("k") is None
 
 
-def test_increments_stay_within_their_bounds(table, connect):
+def test_increments_stay_within_their_bounds(table):
     assert (table.increment("n"), table.increment("n", 4, at_most=5)) == (1, 5)
-    # A new client does not know the feature level yet, and uses the call that all releases have.
-    for handle in (table, connect().table(table.name)):
-        with pytest.raises(trivet.OutOfBounds) as raised:
-            handle.increment("n", -6, at_least=0)
-        assert raised.value.current.json == 5
-    assert connect().table(table.name).increment("n", -5, at_least=0) == 0
+    with pytest.raises(trivet.OutOfBounds) as raised:
+        table.increment("n", -6, at_least=0)
+    assert raised.value.current.json == 5
+    assert table.increment("n", -5, at_least=0) == 0
     assert table.increment("fresh", ttl=60) == 1 and table.get("fresh").expires
     table.put("text", "x")
     with pytest.raises(trivet.Invalid, match="NOT_AN_INTEGER"):
@@ -389,18 +387,13 @@ def test_values_may_be_dataclasses_dates_and_uuids(table):
     )
 
 
-def test_a_table_gets_and_loses_a_family_and_an_owner(db, name, monkeypatch):
+def test_a_table_gets_and_loses_a_family_and_an_owner(db, name):
     other = db.create_table(f"{name}-other").name
     db.create_table(name, beside=other, owner="user")
     info = db.describe_table(name)
     assert (info.owner, info.family) == ("user", (name, other))
     info = db.alter_table(name, beside="", owner="")
     assert (info.owner, info.family) == (None, ())
-
-    monkeypatch.setattr("trivet.aio._client.LEVEL_OF_LOCALITY", 1_000)
-    monkeypatch.setattr("trivet._sync._client.LEVEL_OF_LOCALITY", 1_000)
-    with pytest.raises(trivet.Invalid, match="cluster upgrade"):
-        db.alter_table(name, owner="user")
 
 
 def test_a_row_can_escape_the_default_ttl(db, name):
@@ -414,13 +407,10 @@ def test_a_row_can_escape_the_default_ttl(db, name):
     assert db.alter_table(name, default_ttl=0.0001).default_ttl == 0.001
 
 
-@pytest.mark.parametrize("level", [0, 3, 4])
-def test_an_update_keeps_a_row_without_expiry_at_each_feature_level(admin, name, level, monkeypatch):
-    table, shards = admin.create_table(name, default_ttl=600), admin._cores.current().map
+def test_an_update_keeps_a_row_without_expiry(db, name):
+    table = db.create_table(name, default_ttl=600)
     table.put("k", 1)
     table.expire("k", None)
-    monkeypatch.setattr(shards, "learn", lambda topology: None)
-    monkeypatch.setattr(shards, "level", level)
     assert table.update("k", lambda _: 2).expires is table.get("k").expires is None
 
 

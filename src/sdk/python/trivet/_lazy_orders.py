@@ -16,7 +16,7 @@ from trivet._core.options import Origin, Settings
 from trivet._core.routing import Place
 from trivet._sync._client import Client
 from trivet._sync._core import Core
-from trivet.errors import NotFound, Unsupported
+from trivet.errors import NotFound
 
 # The tables of orders that a shop fills itself, often before its first order.
 _SHOP_TABLE = re.compile(r"table '(product_stock|user_balances|product_base|product_spec|product_price)'")
@@ -43,22 +43,18 @@ class _SettingUpCore(Core):
             return super().call(method, request, origin, place, deadline=deadline, wait=wait)
         except NotFound as missing:
             begun = monotonic()
-            if not _needs_orders(method, missing) or not self._set_up():
+            if not _needs_orders(method, missing):
                 raise
 
+        self._set_up()
         later = None if deadline is None else deadline + monotonic() - begun
         return super().call(method, request, origin, place, deadline=later, wait=wait)
 
-    def _set_up(self) -> bool:
-        """False if the node runs a release without this call. Its error about the table then names the remedy."""
+    def _set_up(self) -> None:
         with self._setting_up:
             if not self._is_set_up:
-                try:
-                    self._db.orders.set_up(checkout=True, archived_stats=True, shards=1)
-                except Unsupported:
-                    return False
+                self._db.orders.set_up(checkout=True, archived_stats=True, shards=1)
                 self._is_set_up = True
-        return True
 
 
 def _needs_orders(method: Method[R], missing: NotFound) -> bool:

@@ -246,7 +246,7 @@ class ViewDocuments:
     changed_by_rebuild: int
     """How many other documents a rebuild would add, remove or sort differently."""
     omissions: ViewOmissions | None = None
-    """What the whole view leaves out. `None` if it follows the rules of 0.5.0 or earlier, or a shard is silent."""
+    """What the whole view leaves out. `None` if the node could not count it, as when a shard is silent."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -478,7 +478,7 @@ class Order:
     repeated: bool = field(default=False, compare=False)
     """From `transition` and `update`: an earlier attempt with this request id had already made the change."""
     revision: int = field(default=0, compare=False)
-    """Grows with each change, and is the same in every list. Pass it as `if_revision`. A node of 0.5 gives 0."""
+    """Grows with each change, and is the same in every list. Pass it as `if_revision`."""
     currency: str | None = None
     """The currency of all amounts of the order, such as `EUR`."""
     erased: bool = False
@@ -530,7 +530,7 @@ class UserStats:
     first: datetime | None
     last: datetime | None
     credited: Decimal | None = field(default=None, compare=False)
-    """The sum of the credit notes. `None` if 0.4 or an older release has created the view `user_stats`."""
+    """The sum of the credit notes. `None` if the view `user_stats` lacks this field."""
     net: Decimal | None = field(default=None, compare=False)
     """`spent` minus `credited`."""
     currency: str | None = None

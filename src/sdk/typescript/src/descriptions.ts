@@ -70,7 +70,7 @@ export interface ViewDocuments {
   readonly changedByRebuild: number;
   /**
    * The exact numbers of documents that the whole view leaves out, and of those with an unusable value that counts as
-   * null. Absent if the view follows the rules of 0.5.0 or earlier, or a shard is silent.
+   * null. Absent if the node could not count them, as when a shard is silent.
    */
   readonly omissions?: { readonly documents: number; readonly values: number } | undefined;
 }

@@ -17,7 +17,7 @@ import { toJson } from "./rows/json.js";
 import type { Key } from "./rows/values.js";
 import { now, sleep } from "./time.js";
 import type { Store } from "./rows/store.js";
-import { type Core, deadlineOf } from "./transport/core.js";
+import type { Core } from "./transport/core.js";
 import type { Method } from "./wire/codec.js";
 
 /** The default timeout. A new table needs elections. */
@@ -25,8 +25,6 @@ const SCHEMA_TIMEOUT_MS = 30_000;
 /** Interval at which `createView` looks whether the view is ready. */
 const LOOK_EVERY_MS = 100;
 const SETTINGS = ["replication", "historyMs", "readReplicas", "defaultTtlMs", "beside", "owner"];
-/** The feature level that brought families and owners. */
-const LOCALITY_LEVEL = 5;
 
 /** The settings of a table that can be changed. */
 export interface TableSettings {
@@ -38,9 +36,9 @@ export interface TableSettings {
   readReplicas?: number | undefined;
   /** Time to live of the puts and new counters that name none. 0: none. */
   defaultTtlMs?: number | undefined;
-  /** A hash table whose family this one joins. Empty: none. Needs feature level 5. */
+  /** A hash table whose family this one joins. Empty: none. */
   beside?: string | undefined;
-  /** The path of the field that names the owner of a document. Empty: none. Needs feature level 5. */
+  /** The path of the field that names the owner of a document. Empty: none. */
   owner?: string | undefined;
 }
 
@@ -97,7 +95,6 @@ export abstract class Schema {
       splitPoints: check.list("splitPoints", options.splitPoints ?? []).map(check.key),
       groupDelimiter: check.optional(check.name, "groupDelimiter", options.groupDelimiter),
     };
-    await this.checkLocalityLevel(scope, request);
     try {
       return tableOf(await this.change(scope, TableService.Create, request, mayExist));
     } catch (error) {
@@ -145,9 +142,7 @@ export abstract class Schema {
       ...settingsOf(changes),
       newName: check.optional(check.name, "newName", changes.newName),
     };
-    const scope = this.schemaScope(options, []);
-    await this.checkLocalityLevel(scope, request);
-    return tableOf(await this.change(scope, TableService.Alter, request));
+    return tableOf(await this.change(this.schemaScope(options, []), TableService.Alter, request));
   }
 
   /** Replaces a table by an empty one with the same settings. Its history is lost. */
@@ -257,12 +252,6 @@ export abstract class Schema {
       ...CALL,
       ...known,
     ]);
-  }
-
-  /** @internal */
-  private async checkLocalityLevel(scope: Scope, { beside, owner }: TableSettings): Promise<void> {
-    // A node of an older release would ignore these fields and report success.
-    if (beside || owner) await this.core.level.require(LOCALITY_LEVEL, "families and owners", scope, deadlineOf(scope));
   }
 
   /** @internal */

@@ -37,15 +37,14 @@ test("the near cache answers only with a proven age within the limit", async (t)
   equal(mock.calls.length, 8);
 });
 
-test("neither the near cache nor an older node evades the bound on the source age", async (t) => {
-  const answers = [value("v", { ageUs: 0, sourceAgeUs: 600e6 }), refusal("SOURCE_BEHIND"), value("v")];
+test("the near cache does not evade the bound on the source age", async (t) => {
+  const answers = [value("v", { ageUs: 0, sourceAgeUs: 600e6 }), refusal("SOURCE_BEHIND")];
   const mock = await Mock.start(t, () => answers.shift() ?? {});
   const table = client(t, mock.address, NEAR).table("t").with({ maxAgeMs: HOUR_MS, maxSourceAgeMs: HOUR_MS });
   equal((await table.get("k"))?.sourceAgeMs, 600_000);
   ok(((await table.get("k"))?.sourceAgeMs ?? 0) > 600_000);
   await rejects(table.get("k", { maxSourceAgeMs: 600_000, orOlderMs: Infinity }), { reason: "SOURCE_BEHIND" });
-  await rejects(table.get("other"), { reason: "SOURCE_BEHIND", message: /upgrade/ });
-  equal(mock.calls.length, 3);
+  equal(mock.calls.length, 2);
   await rejects((await newTable()).get("k", { maxSourceAgeMs: 0 }), { reason: "SOURCE_BEHIND", message: /unknown/ });
 });
 

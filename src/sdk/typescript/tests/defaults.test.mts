@@ -33,23 +33,6 @@ test("a row can be permanent in a table with a default time to live", async () =
     deepEqual([row?.json, row?.expiresMs], [2, undefined]);
 });
 
-test("an update keeps a row permanent at lower feature levels", async (t) => {
-  for (const known of [["put", "expire"], ["put"]]) {
-    let actions: string[] = [];
-    const mock = await Mock.start(t, ({ write }) => {
-      if (!write) return value("1");
-      actions = write.operations.flatMap(Object.keys).filter((field) => field !== "key");
-      return actions.every((action) => known.includes(action))
-        ? { write: { applied: true } }
-        : refusal("INVALID_REQUEST", Code.INVALID_ARGUMENT);
-    });
-    await client(t, mock.address)
-      .table("t")
-      .update("k", () => 2);
-    deepEqual(actions, known);
-  }
-});
-
 test("existOk warns of another table", async (t) => {
   const { remote, warnings } = warnedClient(t);
   await remote.createTable(table.name, { existOk: true, defaultTtlMs: HOUR_MS, replication: 3 });

@@ -36,51 +36,6 @@ test("an order is packed, refunded in part and credited, and JSON.stringify take
     equal((JSON.parse(JSON.stringify(each)) as { version: string }).version, String(each.version));
 });
 
-test("features of level 5 are not sent to a lower level, and work after the upgrade", async (t) => {
-  const mock = await Mock.start(t, () => ({}));
-  let [level, levelRequests, created] = [4, 0, 0];
-  mock.serve("trivet.v1.Cluster", "Topology", (_: unknown, send: sendUnaryData<object>) => {
-    levelRequests++;
-    send(null, { level });
-  });
-  mock.serve("trivet.orders.v1.Orders", "CreateOrder", (_: unknown, send: sendUnaryData<object>) => {
-    created++;
-    send(null, { order: { orderId: "id" } });
-  });
-
-  const { orders } = client(t, mock.address);
-  const order = { key: "k", user: "ana", amount: "1.00" };
-  const items = [{ product: "shipping", quantity: 1, noStock: true }];
-  for (const call of [
-    () => orders.create({ ...order, currency: "EUR" }),
-    () => orders.createCreditNote({ ...order, items }),
-    () => orders.checkout({ ...order, items }),
-    () => orders.transition("id", "paid", { who: "desk", ifRevision: 0 }),
-    () => orders.update("id", { who: "desk", to: "paid", ifRevision: 1 }),
-    () => orders.update("id", { who: "desk", toUser: "ben" }),
-    () => orders.update("id", { who: "desk", jobs: [{ queue: "q", body: "" }] }),
-    () => orders.setSteps({ cod: { after: ["paid"], endsTimeout: true } }),
-    () => orders.setSteps({ back: { after: ["paid"], returnsStock: true } }),
-    () => orders.setUp({ index: true }),
-    () => orders.getByKey("k"),
-    () => orders.page(),
-    () => orders.all().toArray(),
-    () => orders.count(),
-    () => orders.export().toArray(),
-    () => orders.erase("ana"),
-  ])
-    await rejects(call(), { name: "Invalid", message: /need feature level 5: run `trivet cluster upgrade`/ });
-
-  levelRequests = 0;
-  await orders.create({ ...order, items: [{ product: "tea", quantity: 1, noStock: false }] });
-  deepEqual([levelRequests, created], [0, 1]);
-
-  level = 5;
-  await Promise.all(range(20).map(() => orders.create({ ...order, currency: "EUR" })));
-  await orders.create({ ...order, items });
-  deepEqual([levelRequests, created], [1, 22]);
-});
-
 test("a count and an export follow their tokens through empty parts", async (t) => {
   const mock = await Mock.start(t, () => ({}));
   const serve = (method: string, last: object): void => {
@@ -92,7 +47,6 @@ test("a count and an export follow their tokens through empty parts", async (t) 
   };
   serve("CountOrders", { count: 300_000 });
   serve("ExportOrders", { orders: [{ order: { orderId: "id" } }], unreadable: 2 });
-  mock.serve("trivet.v1.Cluster", "Topology", (_: unknown, send: sendUnaryData<object>) => send(null, { level: 5 }));
 
   const { remote, warnings } = warnedClient(t, mock.address);
   equal(await remote.orders.count(), 300_000);

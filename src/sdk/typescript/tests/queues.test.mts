@@ -2,6 +2,7 @@
 
 import { deepEqual, equal, ok, rejects } from "node:assert/strict";
 import { once } from "node:events";
+import type { Duplex } from "node:stream";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -135,15 +136,13 @@ test("a worker reports its result after an outage, and continues", async (t) => 
   deepEqual([handled, (await queue.get("second"))?.state], [["first", "second"], "done"]);
 });
 
-test("a worker takes its jobs from a node without the stream", async (t) => {
+test("a worker acknowledges a job with all digits of its token", async (t) => {
   const mock = await Mock.start(t, () => ({}));
   const [stop, acknowledged] = [new AbortController(), [] as unknown[]];
-  mock.serve("trivet.queue.v1.Queue", "Receive", (stream: NodeJS.EventEmitter) =>
-    stream.emit("error", status("INVALID_REQUEST", Code.UNIMPLEMENTED)),
-  );
-  mock.serve("trivet.queue.v1.Queue", "Take", (_: unknown, send: sendUnaryData<object>) =>
-    send(null, { jobs: [{ key: "a", token: "18446744073709551615", dueMs: Date.now() + TIMEOUT_MS }] }),
-  );
+  mock.serve("trivet.queue.v1.Queue", "Receive", (stream: Duplex) => {
+    stream.write({ jobs: [{ key: "a", token: "18446744073709551615", dueMs: Date.now() + TIMEOUT_MS }] });
+    stream.on("end", () => stream.end()).resume();
+  });
   mock.serve("trivet.queue.v1.Queue", "Ack", ({ request }: { request: unknown }, send: sendUnaryData<object>) => {
     acknowledged.push(request);
     send(null, {});

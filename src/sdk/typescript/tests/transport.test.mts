@@ -83,19 +83,6 @@ test("a change without a request id is not repeated after an open outcome", asyn
   equal(script.length, 1);
 });
 
-test("a counter with a lower bound works below feature level 3", async (t) => {
-  const mock = await Mock.start(t, () => refusal("INVALID_REQUEST", Code.INVALID_ARGUMENT));
-  mock.serve(
-    "trivet.v1.Kv",
-    "IncrementAtLeast",
-    ({ request }: { request: { delta: string } }, send: sendUnaryData<object>) =>
-      send(null, { applied: true, integers: [{ value: 5 + Number(request.delta) }] }),
-  );
-  const table = client(t, mock.address).table("t");
-  equal(await table.increment("n", -1, { atLeast: 0 }), 4n);
-  await rejects(table.increment("n", -1, { atLeast: 0, atMost: 9 }), Invalid);
-});
-
 test("refused calls are repeated only within a budget", async (t) => {
   const mock = await Mock.start(t, () => refusal("OVERLOADED", Code.RESOURCE_EXHAUSTED));
   const table = client(t, mock.address).table("t");

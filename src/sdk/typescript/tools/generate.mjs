@@ -12,7 +12,7 @@ const PACKAGE = fileURLToPath(new URL("..", import.meta.url));
 const PROTO = join(PACKAGE, "../../../proto");
 const FILES = ["trivet/v1/admin.proto", "trivet/orders/v1/orders.proto", "trivet/queue/v1/queue.proto"];
 const METHODS = {
-  "trivet.v1.Kv": "Pipeline Batch Transact IncrementAtLeast Changes Snapshot",
+  "trivet.v1.Kv": "Pipeline Batch Transact Changes Snapshot",
   "trivet.v1.Table": "Create Drop Alter Truncate Describe List",
   "trivet.v1.View": "Create Describe List",
   "trivet.v1.Cluster": "Topology",

@@ -14,7 +14,7 @@ _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 # The end of the year 9999, which is the end of `datetime`.
 _MILLIS_MAX = 253_402_300_799_999
 ORDER_STATUSES: tuple[str, ...] = get_args(results.OrderStatus)
-# Nodes list these among the own fields of an order, for older libraries.
+# Nodes repeat these properties of an order among its own fields.
 _SERVICE_FIELDS = frozenset(
     ("trivet_credit", "trivet_refunded", "trivet_steps", "trivet_currency", "trivet_stock", "trivet_erased")
 )
@@ -115,16 +115,10 @@ def view(info: admin.ViewInfo) -> results.ViewInfo:
         state=_name(_VIEW_STATES, info.state),
         definition=json.loads(info.definition),
         sources=list(info.sources),
-        warnings=view_warnings(info),
+        warnings=list(info.warnings),
         lags=list(map(_lag, info.lags)) if info.lags_known else None,
         documents=_view_documents(info.documents) if info.HasField("documents") else None,
     )
-
-
-def view_warnings(info: admin.ViewInfo) -> list[str]:
-    """The warnings about a view. A node of 0.4.0 sends only the numbers of bad documents."""
-    unfit = info.documents.unfit
-    return list(info.warnings) or [f"{bad.documents} bad documents in {bad.table}: {bad.why}" for bad in unfit]
 
 
 def _lag(lag: admin.ViewLag) -> results.ViewLag:

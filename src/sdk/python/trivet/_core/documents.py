@@ -58,7 +58,7 @@ _OTHER_DECODER = json.JSONDecoder(parse_float=partial(_float, False))
 def parse(document: str | bytes) -> Any:
     """Parses JSON. `to_json` gives each number its digits back.
 
-    Programs of 0.4.0 rely on one exception: the `12.50` of an object becomes `12.5` outside of any object.
+    There is one exception: the `12.50` of an object becomes `12.5` outside of any object.
     """
     text = document if isinstance(document, str) else document.decode(json.detect_encoding(document), "surrogatepass")
     return (_OBJECT_DECODER if text.lstrip().startswith("{") else _OTHER_DECODER).decode(text)

@@ -86,13 +86,11 @@ def of_failure(failure: kv.Failure) -> Error:
 def of_status(code: StatusCode, message: str | None, trailers: Iterable[tuple[str, str | bytes]] | None) -> Exception:
     """The exception for a status: an `Error` if a node has sent it, else `NoAnswer`."""
     found = dict(iter(trailers or ()))
-    details, named = found.get("grpc-status-details-bin"), found.get("trivet-reason")
-    reason, pause = _details(details) if isinstance(details, bytes) else (None, None)
-    reason = named if isinstance(named, str) else reason
+    details, reason = found.get("grpc-status-details-bin"), found.get("trivet-reason")
     if code == StatusCode.UNIMPLEMENTED:
         return errors.Unsupported(f"the node lacks this call; upgrade the cluster: {message}")
-    if reason:
-        return error_of(reason, message or "", code, pause)
+    if isinstance(reason, str) and reason:
+        return error_of(reason, message or "", code, _pause(details) if isinstance(details, bytes) else None)
     # gRPC has no code for a call that found no connection. With any other text, the call counts as sent.
     unsent = code == StatusCode.UNAVAILABLE and (message or "").startswith("failed to connect to all addresses")
     return NoAnswer(message or code.name, timed_out=code == StatusCode.DEADLINE_EXCEEDED, sent=not unsent)
@@ -123,22 +121,17 @@ def is_unready(error: Error) -> bool:
     return error.reason in ("NO_QUORUM", "NOT_READY")
 
 
-def _details(status: bytes) -> tuple[str | None, float | None]:
-    """The reason and the pause in a `google.rpc.Status`. Reading these few fields directly saves a dependency."""
-    reason = pause = None
+def _pause(status: bytes) -> float | None:
+    """The pause that a `google.rpc.Status` asks for. Reading these few fields directly saves a dependency."""
     try:
         for number, packed in _fields(status):
             detail = dict(_fields(packed)) if number == 3 else {}
-            content, kind = dict(_fields(detail.get(2, b""))), detail.get(1)
-            if kind == b"type.googleapis.com/google.rpc.ErrorInfo" and content.get(2) == b"trivet":
-                name = content.get(1)
-                reason = name.decode() if isinstance(name, bytes) else None
-            elif kind == b"type.googleapis.com/google.rpc.RetryInfo":
-                delay = dict(_fields(content.get(1, b"")))
-                pause = int(delay.get(1, 0)) + int(delay.get(2, 0)) / 1e9
+            if detail.get(1) == b"type.googleapis.com/google.rpc.RetryInfo":
+                delay = dict(_fields(dict(_fields(detail.get(2, b""))).get(1, b"")))
+                return int(delay.get(1, 0)) + int(delay.get(2, 0)) / 1e9
     except (IndexError, TypeError, ValueError):
-        return None, None
-    return reason, pause
+        return None
+    return None
 
 
 def _fields(message: int | bytes) -> Iterator[tuple[int, int | bytes]]:

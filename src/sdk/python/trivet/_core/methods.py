@@ -56,7 +56,6 @@ SNAPSHOT = Method(_V1 + "Kv/Snapshot", kv.SnapshotResponse, attempt=_SLOW)
 BATCH = Method(_V1 + "Kv/Batch", kv.WriteResponse, "repeatable", ("write", "write"))
 TRANSACT = Method(_V1 + "Kv/Transact", kv.WriteResponse, "repeatable", ("transact", "write"))
 VALIDATE = Method(_V1 + "Kv/Transact", kv.WriteResponse, pipelined=("transact", "write"))
-INCREMENT_AT_LEAST = Method(_V1 + "Kv/IncrementAtLeast", kv.WriteResponse, "repeatable")
 
 CREATE_TABLE = Method(_V1 + "Table/Create", admin.TableInfo, "once")
 DROP_TABLE = Method(_V1 + "Table/Drop", admin.DropTableResponse, "once")

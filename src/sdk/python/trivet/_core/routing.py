@@ -26,8 +26,6 @@ class ShardMap:
     """The newest topology that the client has fetched, and the leaders that have answered since."""
 
     def __init__(self) -> None:
-        self.level = 0
-        """The cluster's feature level. 0 while it is unknown."""
         self.outdated = False
         self.leaders: dict[Place, int] = {}
         self._revision = -1
@@ -39,7 +37,7 @@ class ShardMap:
         self.outdated = False
         if topology.revision < self._revision:
             return
-        self._revision, self.level = topology.revision, topology.level
+        self._revision = topology.revision
         # An encoded key starts with four bytes for the table. In a hash table, two bytes for the slot follow.
         self._tables = {
             table.name: (

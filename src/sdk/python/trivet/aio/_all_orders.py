@@ -17,7 +17,7 @@ PAGE_MAX = 500
 
 
 class AllOrders(Reader):
-    """A part of `Orders`. The node itself refuses these calls below feature level 5."""
+    """A part of `Orders`."""
 
     async def page(
         self,

@@ -30,8 +30,6 @@ from trivet.results import Decision, QueueInfo, TableInfo, ViewInfo
 
 T = TypeVar("T")
 
-# The feature level that brought families and owners.
-LEVEL_OF_LOCALITY = 5
 # Attempts to create a table or view that may exist. Concurrent creations can interrupt each other.
 CREATIONS_MAX = 3
 QUEUES_PER_PAGE = 100
@@ -188,7 +186,7 @@ class Client(Handle):
         a warning names the settings that differ.
 
         The table joins the family of the table `beside`. `owner` is the path of the field that names the owner of a
-        document. Both need feature level 5.
+        document.
         """
         table = self.table(name)
         if partitioning not in ("hash", "range"):
@@ -206,7 +204,6 @@ class Client(Handle):
             beside=None if beside is None else inputs.text("beside", beside),
             owner=None if owner is None else inputs.text("owner", owner),
         )
-        await self._check_locality_level(request)
         try:
             await self._create(methods.CREATE_TABLE, request, repeatable=exist_ok)
         except AlreadyExists:
@@ -214,10 +211,6 @@ class Client(Handle):
                 raise
             await self._compare_table(request)
         return table
-
-    async def _check_locality_level(self, request: admin.CreateTableRequest | admin.AlterTableRequest) -> None:
-        if request.beside or request.owner:
-            await self._cores.current().require_level(LEVEL_OF_LOCALITY, "families and owners", self._origin)
 
     async def _compare_table(self, wanted: admin.CreateTableRequest) -> None:
         request = admin.DescribeTableRequest(name=wanted.name)
@@ -258,7 +251,6 @@ class Client(Handle):
             beside=None if beside is None else inputs.text("beside", beside, empty=True),
             owner=None if owner is None else inputs.text("owner", owner, empty=True),
         )
-        await self._check_locality_level(request)
         return decode.table(await self._cores.current().call(methods.ALTER_TABLE, request, self._defining()))
 
     async def truncate_table(self, name: str) -> None:
@@ -364,9 +356,7 @@ class Client(Handle):
             LOG.warning("%s exists, but its definition cannot be compared: %s", name, error)
             return
 
-        if not found.HasField("difference"):
-            LOG.warning("the view %s exists, but the node cannot compare definitions: upgrade it", name)
-        elif found.difference:
+        if found.difference:
             LOG.warning("view %s: %s", name, found.difference)
         if different := "; ".join(differences(wanted, found.table)):
             LOG.warning("the view %s exists and stays as it is: %s; use alter_table()", name, different)
@@ -398,7 +388,7 @@ class Client(Handle):
 
 def _warn_of_view(name: str, view: admin.ViewInfo | None) -> bool:
     """Logs the warnings about a view. True if there are any."""
-    warnings = decode.view_warnings(view) if view else []
+    warnings = list(view.warnings) if view else []
     for warning in warnings:
         LOG.warning("view %s: %s", name, warning)
     return bool(warnings)

@@ -28,7 +28,7 @@ from trivet.aio._node import CHECK_EVERY, Node
 from trivet.aio._nodes import PROBE_TIMEOUT, PROBER, Nodes
 from trivet.aio._probes import Probes
 from trivet.aio._window import Window
-from trivet.errors import Error, Invalid, Unavailable
+from trivet.errors import Error, Unavailable
 
 if TYPE_CHECKING:
     from trivet.aio._loading import Flight
@@ -184,17 +184,6 @@ class Core:
         finally:
             if changed:
                 self.forget(keys)
-
-    async def require_level(self, needed: int, features: str, origin: Origin) -> None:
-        """Raises `Invalid` below a feature level. An older node would ignore the new fields, and report success."""
-        if self.map.level >= needed:
-            return
-
-        # The cluster may have been upgraded since the client got its map.
-        topology = await self.call(methods.TOPOLOGY, admin.TopologyRequest(), origin)
-        self.map.learn(topology)
-        if topology.level < needed:
-            raise Invalid(f"{features} need feature level {needed}: run `trivet cluster upgrade` first")
 
     def explain_miss(self, table: str, key: bytes) -> None:
         """Warns once if the table is a view, and no view can have this key."""

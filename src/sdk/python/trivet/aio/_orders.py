@@ -11,13 +11,10 @@ from trivet._core.order_inputs import Items
 from trivet._core.routing import Place
 from trivet._proto import orders
 from trivet.aio._all_orders import PAGE_MAX, AllOrders
-from trivet.aio._core import LOG, Core
+from trivet.aio._core import Core
 from trivet.aio._pages import Pages
 from trivet.errors import Conflict, LowBalance, NotFound, OutOfStock
 from trivet.results import Order, OrderStatus, Product, StepRule, UserStats
-
-# The feature level that brought currencies, items without stock, revisions, and the effects of updates and steps.
-LEVEL_OF_MERCHANTS = 5
 
 
 class Orders(AllOrders):
@@ -123,7 +120,6 @@ class Orders(AllOrders):
         )
         for job in order_inputs.jobs(jobs, job_delays):
             request.jobs.add(queue=job.queue, body=job.body, delay_ms=job.delay_ms)
-        await self._check_level_of(request.order)
 
         core = self._cores.current()
         # The stock of the first product coordinates the transaction, unless the node knows a better seller.
@@ -134,7 +130,7 @@ class Orders(AllOrders):
             core.forget([("product_stock", item.product_id.encode()) for item in request.order.items])
             core.forget([("user_balances", user.encode())])
         if answer.HasField("order"):
-            return _placed(request.order, answer)
+            return _placed(answer)
         if answer.HasField("shortage"):
             short = answer.shortage
             error = OutOfStock(f"{short.product_id} is short: {short.wanted} wanted, {short.available} in stock")
@@ -171,8 +167,6 @@ class Orders(AllOrders):
             if_revision=order_inputs.revision(if_revision),
             request_id=order_inputs.request_id(request_id),
         )
-        if request.HasField("if_revision"):
-            await self._require_level("conditions on the revision")
 
         core = self._cores.current()
         with _version_hint():
@@ -219,8 +213,6 @@ class Orders(AllOrders):
             if_revision=order_inputs.revision(if_revision),
             request_id=order_inputs.request_id(request_id),
         )
-        if request.HasField("if_revision") or request.user_id or request.jobs:
-            await self._require_level("updates with if_revision, user or jobs")
 
         core = self._cores.current()
         with _version_hint():
@@ -238,8 +230,6 @@ class Orders(AllOrders):
             raise inputs.wrong_type("steps", "a dict", steps)
 
         request = orders.SetStepsRequest(steps=[order_inputs.step_rule(name, rule) for name, rule in steps.items()])
-        if any(rule.ends_timeout or rule.returns_stock for rule in request.steps):
-            await self._require_level("steps that end a timeout or return stock")
         await self._cores.current().call(methods.SET_STEPS, request, self._origin)
 
     async def get(self, order_id: str) -> Order | None:
@@ -250,7 +240,6 @@ class Orders(AllOrders):
     async def get_by_key(self, key: str) -> Order | None:
         """Like `get`, for the order with this business key."""
         build = partial(orders.GetOrderRequest, business_key=inputs.text("the business key", key))
-        await self._require_level("reads by business key")
         return await self._find(build, self._cores.current().map.locate("order_keys", None))
 
     def of_user(
@@ -311,19 +300,10 @@ class Orders(AllOrders):
             return None
         return decode.order(answer.order, answer.version, archived=answer.archived)
 
-    async def _require_level(self, features: str) -> None:
-        await self._cores.current().require_level(LEVEL_OF_MERCHANTS, features, self._origin)
-
-    async def _check_level_of(self, order: orders.CreateOrderRequest) -> None:
-        if order.currency or any(item.no_stock for item in order.items):
-            await self._require_level("currencies and items without stock")
-
     async def _submit(self, request: orders.CreateOrderRequest) -> Order:
-        await self._check_level_of(request)
-
         core = self._cores.current()
         place = core.map.locate_partition("orders", request.user_id)
-        return _placed(request, await core.call(methods.CREATE_ORDER, request, self._origin, place))
+        return _placed(await core.call(methods.CREATE_ORDER, request, self._origin, place))
 
 
 def _place_of_order(core: Core, order_id: str) -> Place:
@@ -342,8 +322,5 @@ def _version_hint() -> Iterator[None]:
         raise
 
 
-def _placed(request: orders.CreateOrderRequest, answer: orders.CreateOrderResponse | orders.CheckoutResponse) -> Order:
-    order = decode.order(answer.order, answer.version, answer.duplicate, answer.archived)
-    if any(item.fields for item in request.items) and not any(item.fields for item in order.items):
-        LOG.warning("order %s lacks the fields of its items: they need nodes of 0.5 or later", order.id)
-    return order
+def _placed(answer: orders.CreateOrderResponse | orders.CheckoutResponse) -> Order:
+    return decode.order(answer.order, answer.version, answer.duplicate, answer.archived)

@@ -11,7 +11,7 @@ from typing_extensions import Self
 
 from trivet._core import decode, inputs, methods
 from trivet._core.clock import monotonic
-from trivet._core.failures import error_of, is_outage
+from trivet._core.failures import is_outage
 from trivet._core.inputs import Seconds
 from trivet._core.methods import Method, R
 from trivet._core.near import AGE_MIN, NearCache
@@ -114,8 +114,6 @@ class Reader(Handle):
 
             try:
                 response = await core.call(method, request, self._origin, target, deadline=until)
-                if self._source_age is not None and None in map(decode.source_age_of, _headers(response)):
-                    raise error_of("SOURCE_BEHIND", "the node states no source age: upgrade it")
                 if step is not level:
                     for header in _headers(response):
                         age = decode.age_of(header)

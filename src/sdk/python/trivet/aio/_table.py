@@ -13,7 +13,7 @@ from google.protobuf.message import Message
 
 from trivet._core import decode, inputs, methods, writes
 from trivet._core.cache_entry import Policy
-from trivet._core.clock import monotonic, now_ms
+from trivet._core.clock import monotonic
 from trivet._core.documents import as_read, parse_decimals, parse_verbatim, simplified, to_json
 from trivet._core.inputs import OMITTED, Key, Omitted, Seconds, Where
 from trivet._core.options import Origin
@@ -29,16 +29,10 @@ from trivet.aio._many import ManyKeys
 from trivet.aio._pages import Pages
 from trivet.aio._reading import Reader
 from trivet.aio._watch import Watch
-from trivet.errors import Conflict, Error, Invalid
+from trivet.errors import Conflict, Error
 from trivet.results import Loaded, Row, Version, ViewRow, Written
 
 HISTORY_PAGE = 1_024
-# The feature level from which increments with bounds are operations of a batch.
-LEVEL_OF_BOUNDS = 3
-# The feature level from which a table can have a default time to live.
-LEVEL_OF_DEFAULT_TTL = 3
-# The feature level from which a new value can keep the expiry of its key.
-LEVEL_OF_REPLACING = 4
 
 
 class Table(Reader):
@@ -156,16 +150,9 @@ class Table(Reader):
 
         An absent key counts as 0, and gets the time to live. An existing key keeps its expiry.
         """
-        operation, core = writes.increment(key, by, at_least, at_most, ttl), self._cores.current()
+        operation = writes.increment(key, by, at_least, at_most, ttl)
         tests = writes.conditions(key, if_version, if_absent, if_value, if_present, where)
-        if tests or at_least is None or at_most is not None or ttl is not None or core.map.level >= LEVEL_OF_BOUNDS:
-            return (await self._write(tests, [operation])).sums[0]
-        stored = operation.key
-        request = kv.IncrementAtLeastRequest(
-            table=self.name, key=stored, delta=by, min=at_least, request=core.request_id()
-        )
-        answer = await core.write(methods.INCREMENT_AT_LEAST, request, self._origin, [(self.name, stored)])
-        return writes.outcome(answer, [], [operation]).sums[0]
+        return (await self._write(tests, [operation])).sums[0]
 
     async def patch(
         self,
@@ -281,27 +268,9 @@ class Table(Reader):
 
     async def _keep_expiry(self, old: Row, value: bytes, deadline: float) -> Row:
         """Changes only the value of a key that is still in the state `old`."""
-        key, level = old.key, self._cores.current().map.level
-        tests = writes.conditions(key, old.version, False)
-        ways = {LEVEL_OF_REPLACING: [kv.Operation(key=key, replace=value)]}
-        if old.expires is None and level < LEVEL_OF_REPLACING:
-            ways[LEVEL_OF_DEFAULT_TTL] = writes.put(key, value, math.inf)
-        for needed, operations in ways.items():
-            if 0 < level < needed:
-                continue
-            try:
-                return Row(key, value, (await self._write(tests, operations, deadline)).version, old.expires)
-            except Invalid as error:
-                # A cluster of an unknown level may lack these operations.
-                if level or error.reason != "INVALID_REQUEST":
-                    raise
-
-        (operation,) = writes.put(key, value, None)
-        if old.expires:
-            # Another client may have set a longer time than the argument `ttl` accepts.
-            operation.put.ttl_ms = max(1, round(old.expires.timestamp() * 1000) - now_ms())
-        version = (await self._write(tests, [operation], deadline)).version
-        return Row(key, value, version, _expiry(operation, version))
+        tests = writes.conditions(old.key, old.version, False)
+        written = await self._write(tests, [kv.Operation(key=old.key, replace=value)], deadline)
+        return Row(old.key, value, written.version, old.expires)
 
     def batch(self) -> TableBatch:
         """Begins an atomic batch. Its keys must have the same tag, as `{42}:cart` and `{42}:total` do."""

@@ -16,7 +16,7 @@ from trivet._io.aio.link import Stream
 from trivet._proto import queue as messages
 from trivet.aio._core import LOG
 from trivet.aio._node import CHECK_EVERY, Node
-from trivet.errors import Error, NotFound, Unsupported
+from trivet.errors import Error, NotFound
 from trivet.results import Job
 
 if TYPE_CHECKING:
@@ -114,20 +114,16 @@ class Worker:
         self._finished.clear()
 
     async def _fetch(self) -> None:
-        pauses, streams = Backoff(0.05, 1.0), not self._until_empty
+        pauses = Backoff(0.05, 1.0)
         while not self._should_stop():
             try:
-                if streams:
+                if not self._until_empty:
                     await self._receive()
                 elif not await self._take():
                     return
                 else:
                     pauses = Backoff(0.05, 1.0)
                     continue
-            except Unsupported:
-                if not streams:
-                    raise
-                streams = False
             except NotFound:
                 if self._until_empty:
                     LOG.warning("there is no queue %s, so its worker ends", self._queue.name)
@@ -142,14 +138,13 @@ class Worker:
                 await runtime.sleep(pauses.next())
 
     async def _take(self) -> bool:
-        """Asks for jobs once. False if the worker should end, because the queue is empty."""
+        """Asks once for jobs, for a worker with `until_empty`. False if the queue is empty."""
         free = min(self._places - len(self._held), TAKE_MAX)
-        wait = 0 if self._until_empty else 2 * LOOK_EVERY
-        jobs = await self._queue.take(free, lease=self._lease, wait=wait) if free else []
+        jobs = await self._queue.take(free, lease=self._lease, wait=0) if free else []
         for job in jobs:
             self._begin(job)
-        if not free or (self._until_empty and not jobs):
-            if self._until_empty and not self._held and await self._queue.is_empty():
+        if not jobs:
+            if not self._held and await self._queue.is_empty():
                 return False
             await self._wait_for_a_job_to_end()
         return True

@@ -30,7 +30,7 @@ export async function erase(core: Core, outer: Scope, userId: string, options: E
   const request = { userId: check.name("the id of a user", userId), dryRun };
 
   // An attempt gets the whole timeout, because a second one would not report the orders of the first.
-  const plan: OrderPlan = { effect: dryRun ? "read" : "idempotent", attemptMs: Infinity, newFeatures: "erasures" };
+  const plan: OrderPlan = { effect: dryRun ? "read" : "idempotent", attemptMs: Infinity };
   const orderIds: string[] = [];
   let open = 0;
   for (let pageToken: Buffer | undefined; ;) {

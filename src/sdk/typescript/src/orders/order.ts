@@ -15,7 +15,7 @@ import { newRequestId } from "./keys.js";
 
 const STATUSES = ["awaiting_payment", "paid", "shipped", "completed", "cancelled", "refunding", "refunded"] as const;
 
-/** Nodes list these among the own fields of an order or item, for older libraries. */
+/** Nodes repeat these properties of an order or item among its own fields. */
 const SERVICE_FIELDS = [
   "trivet_credit",
   "trivet_refunded",
@@ -37,7 +37,7 @@ export interface Item<Money = string> {
   price?: Money | undefined;
   /** Fields of your own, such as a merchant. */
   fields?: Record<string, unknown> | undefined;
-  /** The item has no stock, such as shipping or a download, so a checkout takes none. Needs feature level 5. */
+  /** The item has no stock, such as shipping or a download, so a checkout takes none. */
   noStock?: boolean | undefined;
 }
 
@@ -48,7 +48,7 @@ export interface NewOrder<Money = string> {
   user: string;
   /** A decimal number with at most two places, such as `"12.50"`. */
   amount: Money;
-  /** The currency of all amounts: three capital letters, such as `"EUR"`. It never changes. Needs feature level 5. */
+  /** The currency of all amounts: three capital letters, such as `"EUR"`. It never changes. */
   currency?: string | undefined;
   items?: readonly Item<Money>[] | undefined;
   /** Fields of your own, such as an address. */
@@ -75,9 +75,9 @@ export interface StepRule {
   status?: OrderStatus | undefined;
   /** The steps and statuses that it can follow. A status stands for its orders without a named step. */
   after: readonly string[];
-  /** For a step within `awaiting_payment`: the order no longer expires, and keeps its stock. Needs feature level 5. */
+  /** For a step within `awaiting_payment`: the order no longer expires, and keeps its stock. */
   endsTimeout?: boolean | undefined;
-  /** The order returns the pieces that its checkout has taken, unless it has done so. Needs feature level 5. */
+  /** The order returns the pieces that its checkout has taken, unless it has done so. */
   returnsStock?: boolean | undefined;
 }
 
@@ -129,7 +129,7 @@ export interface Order {
   readonly repeated?: boolean;
   /** The version of the order's row. In `ofUser`, it is that of the row in the view. */
   readonly version: bigint;
-  /** Grows with each change, and is the same in all lists. Pass it as `ifRevision`. A node of 0.5 or older gives 0. */
+  /** Grows with each change, and is the same in all lists. Pass it as `ifRevision`. */
   readonly revision?: number;
   readonly archived: boolean;
   /** Whether `Orders.erase` has erased the order's user. */

@@ -12,7 +12,6 @@ import {
   OrdersService,
   type TransitionRequestInit,
   type UpdateJobInit,
-  type UpdateOrderRequestInit,
 } from "../generated/messages.js";
 import { CALL, type CallOptions, LEVEL, type LevelOptions, narrow, type Scope } from "../options.js";
 import { PAGE, type PageOptions, Pages, pageSize } from "../pages.js";
@@ -80,7 +79,7 @@ export interface TransitionOptions extends CallOptions {
   note?: string | undefined;
   /** Makes the change only if the order has this version. */
   ifVersion?: bigint;
-  /** Makes the change only if the order has this revision, which all lists have too. Needs feature level 5. */
+  /** Makes the change only if the order has this revision, which all lists have too. */
   ifRevision?: number;
   /** Identifies the request across processes. The default is random. */
   requestId?: string | undefined;
@@ -105,9 +104,9 @@ export interface UpdateOrderOptions extends TransitionOptions {
   refund?: string | Decimal | undefined;
   /** The own fields to set. A `null` removes its field. */
   fields?: object | undefined;
-  /** The user to move the order to, such as the account that a guest has opened. Needs feature level 5. */
+  /** The user to move the order to, such as the account that a guest has opened. */
   toUser?: string | undefined;
-  /** At most 8 jobs to put. Needs feature level 5. */
+  /** At most 8 jobs to put. */
   jobs?: readonly UpdateJob[] | undefined;
 }
 
@@ -126,7 +125,7 @@ export interface UserStats {
   readonly orders: number;
   /** The exact sum of their amounts. Like `credited` and `net`, it covers only the orders in `currency`. */
   readonly spent: string;
-  /** The sum of the credit notes. Missing if 0.4 or an older release has created the view `user_stats`. */
+  /** The sum of the credit notes. Missing if the view `user_stats` lacks this field. */
   readonly credited?: string | undefined;
   /** `spent` minus `credited`. */
   readonly net?: string | undefined;
@@ -218,7 +217,7 @@ export class Orders {
     const stocked = (request.order.items ?? []).filter(({ noStock }) => !noStock);
     const [first = ""] = stocked.map(({ productId }) => productId).sort();
     const stock = { table: "product_stock", slot: slotOf(first) };
-    const answer = this.call(scope, OrdersService.Checkout, request, planOfOrder(request.order, stock));
+    const answer = this.call(scope, OrdersService.Checkout, request, { effect: "idempotent", place: stock });
     const response = await answer.catch((error: unknown) => {
       forget();
       throw error;
@@ -228,7 +227,7 @@ export class Orders {
     if (response.shortage)
       throw new OutOfStock(response.shortage.productId, response.shortage.wanted, response.shortage.available);
     if (response.lowBalance !== undefined) throw new LowBalance(response.lowBalance);
-    return this.placed(request.order, response);
+    return placed(response);
   }
 
   /** Changes the status of an order, and returns the order. Throws `Conflict` if its status does not allow that. */
@@ -236,7 +235,7 @@ export class Orders {
     check.entries("the options with who", options);
     const scope = narrow(this.scope, options, CHANGE);
     const request = { ...changeMessage(orderId, options), to: statusNumber(to) };
-    const response = await this.call(scope, OrdersService.Transition, request, planOfChange(orderId, request));
+    const response = await this.call(scope, OrdersService.Transition, request, planOfChange(orderId));
     return orderOf(required(response.order, "order"), response.version, false, response.repeated);
   }
 
@@ -258,7 +257,7 @@ export class Orders {
       userId: check.optional(check.name, "toUser", options.toUser),
       jobs: check.list("jobs", options.jobs ?? []).map((job) => jobMessage(job, ["name"])),
     };
-    const response = await this.call(scope, OrdersService.UpdateOrder, request, planOfChange(orderId, request));
+    const response = await this.call(scope, OrdersService.UpdateOrder, request, planOfChange(orderId));
     return orderOf(required(response.order, "order"), response.version, response.archived, response.repeated);
   }
 
@@ -284,24 +283,22 @@ export class Orders {
     });
 
     const scope = narrow(this.scope, options, CALL);
-    const hasEffects = rules.some(({ endsTimeout, returnsStock }) => endsTimeout === true || returnsStock === true);
-    const newFeatures = hasEffects ? "steps that end a timeout or return stock" : undefined;
-    await this.call(scope, OrdersService.SetSteps, { steps: rules }, { effect: "idempotent", newFeatures });
+    await this.call(scope, OrdersService.SetSteps, { steps: rules }, { effect: "idempotent" });
   }
 
   /** Reads an order with its trace, live or archived. Returns `null` if there is none. */
   async get(orderId: string, options?: LevelOptions): Promise<Order | null> {
-    return this.read({ orderId: check.name("the id of an order", orderId) }, options, { place: placeOfOrder(orderId) });
+    return this.read({ orderId: check.name("the id of an order", orderId) }, options, placeOfOrder(orderId));
   }
 
-  /** Like `get`, but finds the order by its business key. Needs feature level 5. */
+  /** Like `get`, but finds the order by its business key. */
   async getByKey(key: string, options?: LevelOptions): Promise<Order | null> {
-    return this.read({ businessKey: check.name("key", key) }, options, { newFeatures: "reads by business key" });
+    return this.read({ businessKey: check.name("key", key) }, options);
   }
 
   /**
    * Returns a page of the selected live orders, newest first, with tokens for both directions. Without the index of
-   * `setUp`, each page of the orders of all users scans the table. Needs feature level 5.
+   * `setUp`, each page of the orders of all users scans the table.
    */
   async page(options?: OrderPageOptions): Promise<OrderPage> {
     return page(this.store.core, this.scope, options);
@@ -312,17 +309,14 @@ export class Orders {
     return all(this.store.core, this.scope, options);
   }
 
-  /**
-   * Counts the selected orders. A long count takes several calls, each with a default timeout of 30 seconds. Needs
-   * feature level 5.
-   */
+  /** Counts the selected orders. A long count takes several calls, each with a default timeout of 30 seconds. */
   async count(options?: CountOrdersOptions): Promise<number> {
     return count(this.store.core, this.scope, options);
   }
 
   /**
    * Lists the selected orders as they were at one moment, unsorted. The iteration must end while the tables keep the
-   * history of that moment. Each page has a default timeout of 30 seconds. Needs feature level 5.
+   * history of that moment. Each page has a default timeout of 30 seconds.
    */
   export(options?: ExportOrdersOptions): Pages<Order> {
     return exported(this.store.core, this.scope, options);
@@ -331,7 +325,7 @@ export class Orders {
   /**
    * Removes the own fields and notes of a user's orders, and replaces the user's id with a random one. Amounts, items
    * and business keys stay. It takes several calls, each with a default timeout of 30 seconds. After an error, call it
-   * again: the remaining orders then get another random id. Needs feature level 5.
+   * again: the remaining orders then get another random id.
    */
   async erase(userId: string, options?: EraseOptions): Promise<Erasure> {
     return erase(this.store.core, this.scope, userId, options);
@@ -406,30 +400,19 @@ export class Orders {
   private async submit(request: CreateOrderRequestInit, options: CallOptions | undefined): Promise<PlacedOrder> {
     const scope = narrow(this.scope, options, CALL);
     const place = { table: "orders", slot: slotOfPartition(request.userId ?? "") };
-    const response = await this.call(scope, OrdersService.CreateOrder, request, planOfOrder(request, place));
-    return this.placed(request, response);
-  }
-
-  /** @internal */
-  private placed(request: CreateOrderRequestInit, response: CreateOrderResponse): PlacedOrder {
-    const order = orderOf(required(response.order, "order"), response.version, response.archived);
-    const hasSentFields = request.items?.some(({ fields }) => fields !== undefined && fields !== "{}") ?? false;
-    if (hasSentFields && order.items.every(({ fields }) => fields === undefined))
-      this.store.core.warn(
-        new Error(`order ${order.id} lacks the fields of its items: they need nodes of 0.5 or later`),
-      );
-    return Object.assign(order, { duplicate: response.duplicate });
+    const response = await this.call(scope, OrdersService.CreateOrder, request, { effect: "idempotent", place });
+    return placed(response);
   }
 
   /** @internal */
   private async read(
     request: GetOrderRequestInit,
     options: LevelOptions | undefined,
-    plan: Omit<OrderPlan, "effect">,
+    place?: Place,
   ): Promise<Order | null> {
     const scope = narrow(this.scope, options, LEVEL);
     const asked = { ...request, level: bounded(scope, scope.level) };
-    const answer = this.call(scope, OrdersService.GetOrder, asked, { ...plan, effect: "read" });
+    const answer = this.call(scope, OrdersService.GetOrder, asked, { effect: "read", place });
     const response = await answer.catch(nullIfUnknown);
     return response && orderOf(required(response.order, "order"), response.version, response.archived);
   }
@@ -470,15 +453,10 @@ function jobMessage(job: UpdateJob, known: readonly string[]): UpdateJobInit {
   };
 }
 
-function planOfOrder({ currency, items }: CreateOrderRequestInit, place: Place): OrderPlan {
-  const plan = { effect: "idempotent", place } as const;
-  if (currency !== undefined) return { ...plan, newFeatures: "currencies" };
-  return items?.some(({ noStock }) => noStock) ? { ...plan, newFeatures: "items without stock" } : plan;
+function planOfChange(orderId: string): OrderPlan {
+  return { effect: "idempotent", place: placeOfOrder(orderId) };
 }
 
-function planOfChange(orderId: string, request: Omit<UpdateOrderRequestInit, "to">): OrderPlan {
-  const plan = { effect: "idempotent", place: placeOfOrder(orderId) } as const;
-  if (request.ifRevision !== undefined) return { ...plan, newFeatures: "revisions of orders" };
-  if (request.userId !== undefined) return { ...plan, newFeatures: "moves to another user" };
-  return request.jobs?.length ? { ...plan, newFeatures: "jobs in updates" } : plan;
+function placed({ order, version, archived, duplicate }: CreateOrderResponse): PlacedOrder {
+  return Object.assign(orderOf(required(order, "order"), version, archived), { duplicate });
 }

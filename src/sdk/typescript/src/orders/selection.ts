@@ -93,7 +93,7 @@ export function all(core: Core, outer: Scope, options: AllOrdersOptions = {}): P
 export async function count(core: Core, outer: Scope, options: CountOrdersOptions = {}): Promise<number> {
   const scope = bulkScope(outer, options, []);
   const selection = selectionOf(options);
-  const plan = readPlan(scope, "counts of orders");
+  const plan = readPlan(scope);
 
   for (let pageToken: Buffer | undefined; ;) {
     const part = await call(core, scope, OrdersService.CountOrders, { selection, pageToken }, plan);
@@ -106,7 +106,7 @@ export async function count(core: Core, outer: Scope, options: CountOrdersOption
 export function exported(core: Core, outer: Scope, options: ExportOrdersOptions = {}): Pages<Order> {
   const scope = bulkScope(outer, options, ["cursor"]);
   const selection = selectionOf(options);
-  const plan = readPlan(scope, "exports of orders");
+  const plan = readPlan(scope);
 
   return new Pages(options, async (pageToken) => {
     const response = await call(core, scope, OrdersService.ExportOrders, { selection, pageToken }, plan);
@@ -127,7 +127,7 @@ function listOf(
     oldestFirst: check.optional(check.flag, "oldestFirst", options.oldestFirst),
     level: bounded(scope, scope.level),
   };
-  const plan = readPlan(scope, "lists of all orders");
+  const plan = readPlan(scope);
   return (pageToken, pageSize) =>
     call(core, scope, OrdersService.ListOrders, { ...request, pageToken, pageSize }, plan);
 }
@@ -143,8 +143,8 @@ function bulkScope(outer: Scope, options: CountOrdersOptions, known: readonly st
 }
 
 /** A node may scan for long. Half of the time remains for another node. */
-function readPlan(scope: Scope, newFeatures: string): OrderPlan {
-  return { effect: "read", attemptMs: (scope.timeoutMs ?? TIMEOUT_MS) / 2, newFeatures };
+function readPlan(scope: Scope): OrderPlan {
+  return { effect: "read", attemptMs: (scope.timeoutMs ?? TIMEOUT_MS) / 2 };
 }
 
 /** A user that is `undefined` is refused, because it would select the orders of all users. */

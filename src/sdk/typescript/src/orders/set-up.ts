@@ -4,7 +4,7 @@ import * as check from "../check.js";
 import { OrdersService } from "../generated/messages.js";
 import { CALL, type CallOptions, narrow, type Scope } from "../options.js";
 import type { Core } from "../transport/core.js";
-import { requireLevel, withLongTimeout } from "./calls.js";
+import { withLongTimeout } from "./calls.js";
 
 /** Options of `Orders.setUp`. */
 export interface SetUpOptions extends CallOptions {
@@ -12,7 +12,7 @@ export interface SetUpOptions extends CallOptions {
   checkout?: boolean | undefined;
   /** Also creates the view that `stats` needs for `withArchived`. */
   archivedStats?: boolean | undefined;
-  /** Also creates the two views with which `page`, `all` and `count` need no scan. Needs feature level 5. */
+  /** Also creates the two views with which `page`, `all` and `count` need no scan. */
   index?: boolean | undefined;
   /** The number of shards that each new table starts with. */
   shards?: number | undefined;
@@ -35,8 +35,7 @@ export async function setUp(core: Core, outer: Scope, options: SetUpOptions = {}
     dryRun: check.optional(check.flag, "dryRun", options.dryRun),
   };
 
-  const deadline = request.index ? await requireLevel(core, scope, "the views of the index") : undefined;
-  const plan = { effect: request.dryRun ? "read" : "idempotent", attemptMs: Infinity, deadline } as const;
+  const plan = { effect: request.dryRun ? "read" : "idempotent", attemptMs: Infinity } as const;
   const { objects } = await core.unary(scope, OrdersService.SetUp, request, plan);
   return Object.fromEntries(objects.map(({ name, state }) => [name, state as SetUpStates[string]]));
 }

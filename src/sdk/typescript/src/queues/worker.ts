@@ -1,6 +1,6 @@
 // The loop of a worker: receives jobs, renews their leases while a handler runs, and reports the results.
 //
-// Jobs arrive on a stream, one for each free place of the worker. At nodes without this stream, the worker takes them.
+// Jobs arrive on a stream, one for each free place of the worker.
 
 import { inspect } from "node:util";
 
@@ -26,14 +26,12 @@ import type { Core } from "../transport/core.js";
 import { CHECK_EVERY_MS } from "../transport/doubts.js";
 import type { Link } from "../transport/link.js";
 import { responsesOf } from "../transport/stream.js";
-import { Job, TAKE_MAX } from "./job.js";
+import { Job } from "./job.js";
 import type { Queue } from "./queue.js";
 import { leaseMsOf, MARGIN, mayPass, Renewal, RETRY_MS } from "./renewal.js";
 
 const CONCURRENCY = 16;
 const CONCURRENCY_MAX = 4096;
-/** How long one take waits for a job. A stopping worker waits for its end, since it may bring jobs. */
-const TAKE_WAIT_MS = 1000;
 /** A node sends a response every few seconds. After this long without one, the worker tries another node. */
 const SILENCE_MS = 30_000;
 /** Interval at which a worker looks whether its stream has been without jobs for long. */
@@ -103,20 +101,14 @@ export class Worker<T> {
   async run(): Promise<void> {
     const { controller, detach } = linked(this.scope.signal, this.core.closed);
     const stop = controller.signal;
-    let hasStreams = true;
     if (this.untilEmpty) void this.stopWhenEmpty(controller);
     try {
       while (!stop.aborted) {
         try {
           if (this.running.size >= this.concurrency) await this.finished.wait(Infinity, stop);
-          else await (hasStreams ? this.receive(stop) : this.take());
+          else await this.receive(stop);
         } catch (error) {
           if (error === stop.reason || this.core.closed.aborted) break;
-          if (hasStreams && hasReason(error, "INVALID_REQUEST")) {
-            // If the request is at fault and not the node's release, the take fails too.
-            hasStreams = false;
-            continue;
-          }
           if (!mayPass(error) && !hasReason(error, "UNKNOWN_TABLE")) throw error;
           this.warnOnce(error);
           await pause(this.pauses.next(), stop);
@@ -190,11 +182,6 @@ export class Worker<T> {
       forget();
       removeListener();
     }
-  }
-
-  private async take(): Promise<void> {
-    const limit = Math.min(this.concurrency - this.running.size, TAKE_MAX);
-    this.start(await this.queue.take({ limit, leaseMs: this.leaseMs, waitMs: TAKE_WAIT_MS }));
   }
 
   private start(jobs: Job<T>[]): void {

@@ -17,7 +17,7 @@ import { now } from "../time.js";
 import { type Core, deadlineOf } from "../transport/core.js";
 import { decode, EMPTY } from "../wire/codec.js";
 import { OUTAGE_REASONS, type Probe, Probes, SLOW_REASONS, TRY_EVERY_MS } from "./probes.js";
-import { bounded, checkBound } from "./source-age.js";
+import { bounded } from "./source-age.js";
 
 /** The timeout of a read that waited for less than this says nothing about the table. */
 const WAITED_MS_MIN = 100;
@@ -71,10 +71,7 @@ export class Ladder {
     const spread = isSpread(level);
     const call = read.call(bounded(scope, level));
     const answer = await this.core.pipelined(scope, call, { effect: "read", table, spread, deadline });
-    for (const header of read.headers(answer)) {
-      this.core.observe(header, table);
-      checkBound(scope, header);
-    }
+    for (const header of read.headers(answer)) this.core.observe(header, table);
     return answer;
   }
 

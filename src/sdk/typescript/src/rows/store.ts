@@ -3,7 +3,7 @@
 import { Flights } from "../cache/flights.js";
 import { NearCache } from "../cache/near.js";
 import { Nesting } from "../cache/nesting.js";
-import { Conflict, conflict, hasReason, OutOfBounds, required, TrivetError } from "../errors.js";
+import { Conflict, conflict, OutOfBounds, required, TrivetError } from "../errors.js";
 import {
   type ConditionInit,
   type GetResponse,
@@ -14,7 +14,7 @@ import {
   type WriteResponse,
 } from "../generated/messages.js";
 import type { Scope } from "../options.js";
-import { ignore, now, wallClock, within } from "../time.js";
+import { ignore, within } from "../time.js";
 import { type Core, deadlineOf, type Plan } from "../transport/core.js";
 import { Ladder } from "./ladder.js";
 import { contract, expand, isPermanent } from "./permanent.js";
@@ -25,8 +25,6 @@ import { RecentSpellings } from "./spelling.js";
 const PIPELINED_BYTES_MAX = 1 << 20;
 /** Longest time that a write waits until the new watches of its table have their start. */
 const WATCH_START_MS_MAX = 1000;
-/** How long the client sends no `replace` after a cluster below feature level 4 has refused one. */
-const REPLACE_PAUSE_MS = 60_000;
 /** Maximum number of names that are remembered as views. */
 const VIEWS_MAX = 4096;
 
@@ -51,7 +49,6 @@ export class Store {
   /** The watches that do not have their start yet, with their tables. */
   private readonly starting = new Map<Promise<unknown>, string>();
   private readonly views = new Set<string>();
-  private replacesFrom = 0;
 
   constructor(
     readonly core: Core,
@@ -107,50 +104,25 @@ export class Store {
     const sent = isLarge(conditions, operations)
       ? this.core.unary(scope, KvService.Batch, write, plan)
       : this.core.pipelined(scope, { write }, plan).then((answer) => required(answer.write, "outcome"));
-    const [first] = operations;
-    try {
-      return await this.finish(sent, table, () => [...conditions, ...operations].map(({ key }) => ({ table, key })));
-    } catch (error) {
-      // Below feature level 3, a counter with a lower bound has a method of its own.
-      const add = operations.length === 1 && conditions.length === 0 ? first?.add : undefined;
-      if (!hasReason(error, "INVALID_REQUEST") || add?.min === undefined || (add.max ?? add.ttlMs) !== undefined)
-        throw error;
-      const request = { table, key: first?.key, delta: add.delta, min: add.min, request: this.core.requestId() };
-      return this.finish(this.core.unary(scope, KvService.IncrementAtLeast, request, plan), table, () => [request]);
-    }
+    return this.finish(sent, table, () => [...conditions, ...operations].map(({ key }) => ({ table, key })));
   }
 
-  /** Writes a value if its key is still in the state `old`. Without `newTtlMs`, the key keeps its expiry. */
+  /** Writes a value if its key is still in the state `old`. Without `ttlMs`, the key keeps its expiry. */
   async overwrite(
     scope: () => Scope,
     table: string,
     key: Buffer,
     old: Stored | undefined,
     value: Buffer,
-    newTtlMs: number | undefined,
+    ttlMs: number | undefined,
   ): Promise<Stored | undefined> {
     const conditions = [old ? { key, ifVersion: old.version } : { key, ifAbsent: true }];
-    const replaces = old !== undefined && newTtlMs === undefined && now() >= this.replacesFrom;
-    if (replaces) {
-      try {
-        const { applied, version } = await this.write(scope(), table, conditions, [{ key, replace: value }]);
-        return applied ? { value, version, expiresMs: old.expiresMs } : undefined;
-      } catch (error) {
-        if (!hasReason(error, "INVALID_REQUEST")) throw error;
-      }
-    }
-
-    const put = (ttlMs?: number): Promise<WriteResponse> =>
-      this.write(scope(), table, conditions, [{ key, put: { value, ttlMs } }]);
-    const ttlMs = newTtlMs ?? (old && Math.max((old.expiresMs ?? Infinity) - wallClock(), 1));
-    const { applied, version } = await put(ttlMs).catch((error: unknown) => {
-      // Below feature level 3, no operation removes a time to live, and no table has a default one.
-      if (ttlMs === Infinity && hasReason(error, "INVALID_REQUEST")) return put();
-      throw error;
-    });
-    if (replaces) this.replacesFrom = now() + REPLACE_PAUSE_MS;
+    const replaces = old !== undefined && ttlMs === undefined;
+    const operation = replaces ? { key, replace: value } : { key, put: { value, ttlMs } };
+    const { applied, version } = await this.write(scope(), table, conditions, [operation]);
     if (!applied) return undefined;
 
+    if (replaces) return { value, version, expiresMs: old.expiresMs };
     if (ttlMs === undefined)
       return { value, version, expiresMs: await this.expiryAt(scope, table, key, version).catch(() => undefined) };
     return { value, version, expiresMs: ttlMs === Infinity ? undefined : Number(version >> 16n) + ttlMs };

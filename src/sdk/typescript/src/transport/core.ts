@@ -12,7 +12,6 @@ import { KnownRules } from "../rules/known.js";
 import { abortable, jitter, linked, now, sleep, wallClock } from "../time.js";
 import { encode, type Method } from "../wire/codec.js";
 import type { Endpoint, Identity } from "./connection.js";
-import { FeatureLevel } from "./feature-level.js";
 import type { Link } from "./link.js";
 import { Nodes, type Route } from "./nodes.js";
 import { RANKS } from "./pipeline.js";
@@ -50,7 +49,6 @@ export function deadlineOf(scope: Scope): number {
 
 export class Core {
   readonly rules = new KnownRules();
-  readonly level = new FeatureLevel(this);
   readonly nodes: Nodes;
   /** The newest version that the client has seen. Its writes get later ones, so that snapshots are causal. */
   private seen = 0n;

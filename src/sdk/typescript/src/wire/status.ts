@@ -72,7 +72,7 @@ export function errorOfStatus(status: StatusObject, address: string, writes: boo
   );
 }
 
-/** Reads the trailer `trivet-reason` and the details. Nodes before 0.4.0 have the reason only in the details. */
+/** Reads the trailer `trivet-reason`, and the pause in the details. */
 export function detailsOf({ metadata }: StatusObject): { reason?: string; retryAfterMs?: number } {
   const found: { reason?: string; retryAfterMs?: number } = { reason: metadata.get("trivet-reason")[0]?.toString() };
   const [encoded] = metadata.get("grpc-status-details-bin");
@@ -80,12 +80,8 @@ export function detailsOf({ metadata }: StatusObject): { reason?: string; retryA
   try {
     // A google.rpc.Status has its details in field 3, each as a type name (1) and a message (2).
     for (const detail of fields(encoded, 3)) {
-      const [type, message] = [field(detail, 1).toString(), field(detail, 2)];
-      if (type.endsWith("/google.rpc.ErrorInfo") && field(message, 2).toString() === "trivet") {
-        found.reason ??= field(message, 1).toString();
-      } else if (type.endsWith("/google.rpc.RetryInfo")) {
-        found.retryAfterMs = milliseconds(field(message, 1));
-      }
+      if (field(detail, 1).toString().endsWith("/google.rpc.RetryInfo"))
+        found.retryAfterMs = milliseconds(field(field(detail, 2), 1));
     }
   } catch {
     // Malformed details count as missing.
