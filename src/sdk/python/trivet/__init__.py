@@ -6,6 +6,7 @@ db.table("carts").get("42")
 """
 
 from trivet import aio
+from trivet._core import version as _version
 from trivet._core.slots import beside
 from trivet._sync._batch import Batch, TableBatch, Transaction
 from trivet._sync._client import Client, connect
@@ -73,7 +74,7 @@ from trivet.results import (
     Written,
 )
 
-__version__ = "0.7.0"
+__version__ = _version.VERSION
 
 __all__ = [
     "AlreadyExists",

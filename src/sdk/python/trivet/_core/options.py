@@ -15,6 +15,7 @@ from urllib.parse import quote
 import grpc
 
 from trivet._core import clock, inputs
+from trivet._core.version import VERSION
 from trivet._proto import kv
 
 Class = Literal["bulk", "normal", "critical"]
@@ -66,7 +67,8 @@ class Settings:
 
     def metadata(self) -> tuple[tuple[str, str], ...]:
         """The metadata of every call."""
-        return (("authorization", f"Bearer {self.token}"),) if self.token else ()
+        identity = (("authorization", f"Bearer {self.token}"),) if self.token else ()
+        return (("trivet-version", VERSION), *identity)
 
 
 def settings(

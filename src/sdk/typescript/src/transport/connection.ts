@@ -16,6 +16,7 @@ import {
   Metadata,
 } from "@grpc/grpc-js";
 
+import { VERSION } from "../generated/version.js";
 import { clearTimeout, setTimeout } from "../time.js";
 import { EMPTY } from "../wire/codec.js";
 
@@ -135,6 +136,7 @@ export class Connection extends ChannelCredentials {
   /** The metadata that every call needs. */
   metadata(): Metadata {
     const metadata = new Metadata();
+    metadata.set("trivet-version", VERSION);
     if (this.identity.token !== undefined) metadata.set("authorization", `Bearer ${this.identity.token}`);
     return metadata;
   }

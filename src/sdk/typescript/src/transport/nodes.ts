@@ -7,6 +7,7 @@ import { failure, type TrivetError } from "../errors.js";
 import { ClusterService, type Header, type RuleSet } from "../generated/messages.js";
 import { clearInterval, Notifier, now, setInterval } from "../time.js";
 import { EMPTY } from "../wire/codec.js";
+import { isRefusedAsInvalid } from "../wire/status.js";
 import type { Endpoint, Identity } from "./connection.js";
 import { Link } from "./link.js";
 import { type Place, ROLE_LEADER, SlotMap } from "./slot-map.js";
@@ -78,7 +79,7 @@ export class Nodes {
     throw this.links.find(({ error }) => error?.kind === "invalid")?.error ?? this.unreachable();
   }
 
-  /** Waits until a link is up. Fails at the deadline, or at once if all endpoints refuse this client. */
+  /** Waits until a link is up. Fails at the deadline, or at once if the cluster refuses this client. */
   async connect(route: Route, deadline: number, closed: AbortSignal, signal: AbortSignal | undefined): Promise<Link> {
     for (;;) {
       closed.throwIfAborted();
@@ -86,7 +87,13 @@ export class Nodes {
       this.connectAll();
       const link = this.choose(route, undefined, now());
       if (link) return link;
-      const refusals = this.links.flatMap(({ error }) => (error?.kind === "invalid" ? [error] : []));
+
+      const errors = this.links.flatMap(({ error }) => error ?? []);
+      // The nodes that are down would refuse the client's version too.
+      const outdated = errors.length === this.links.length ? errors.find(isRefusedAsInvalid) : undefined;
+      if (outdated) throw failure(outdated.reason, outdated.message);
+
+      const refusals = errors.filter(({ kind }) => kind === "invalid");
       const isLate = now() >= deadline;
       if (refusals[0] && (isLate || refusals.length === this.links.length))
         throw failure(refusals[0].reason, refusals[0].message);

@@ -22,16 +22,21 @@ const KINDS_BY_CODE = new Map<number, ErrorKind>([
   [Code.RESOURCE_EXHAUSTED, "back off"],
 ]);
 
-/** The errors with which a node has said that it is starting, stopping or cut off. */
-const unready = new WeakSet<TrivetError>();
+/** The errors that a node has sent. The client makes errors with the same reasons itself. */
+const answers = new WeakSet<TrivetError>();
 
-/** Whether a node has answered that it cannot serve calls. The client's own `NOT_READY` does not count. */
+/** Whether a node has answered that it is starting, stopping or cut off. */
 export function isUnready(error: TrivetError): boolean {
-  return unready.has(error);
+  return (error.reason === "NO_QUORUM" || error.reason === "NOT_READY") && answers.has(error);
+}
+
+/** Whether a node has answered that the request is invalid. When a stream opens, that concerns the client's version. */
+export function isRefusedAsInvalid(error: TrivetError): boolean {
+  return error.reason === "INVALID_REQUEST" && answers.has(error);
 }
 
 function answered(error: TrivetError): TrivetError {
-  if (error.reason === "NO_QUORUM" || error.reason === "NOT_READY") unready.add(error);
+  answers.add(error);
   return error;
 }
 

@@ -15,7 +15,7 @@ from trivet._core.options import Class, Origin
 from trivet._io.aio.runtime import Tasks
 from trivet._io.aio.stream import Stream
 from trivet._proto import kv
-from trivet.errors import Denied, Error, Overloaded
+from trivet.errors import Denied, Error, Invalid, Overloaded
 
 # The size at which a message is complete, and the largest call.
 MESSAGE_BYTES = 1 << 20
@@ -121,7 +121,7 @@ class Pipeline:
             why = str(error)
             opened = not isinstance(error, NoAnswer) or error.sent
             # A node that refuses the stream itself has read none of its calls.
-            refusal = error if isinstance(error, Denied) and not accepted else None
+            refusal = error if isinstance(error, (Denied, Invalid)) and not accepted else None
         finally:
             self.ended = True
             self._stream.cancel()

@@ -1,0 +1,3 @@
+"""The version of the library. Hatch reads it too."""
+
+VERSION = "0.7.0"
