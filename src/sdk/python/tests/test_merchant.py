@@ -1,6 +1,5 @@
 """The merchant's side of orders: set-up, lists, counts, erasure, currencies, and steps with effects."""
 
-import dataclasses
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal

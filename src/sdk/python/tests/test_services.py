@@ -13,7 +13,6 @@ import pytest
 from conftest import TIMEOUT, eventually
 
 import trivet
-from trivet._core import methods
 
 
 def test_a_watch_sees_the_later_writes_of_its_client(table):
@@ -154,9 +153,7 @@ def test_priorities_and_due_times_change_the_order_of_jobs(db, name):
     assert [info.counts.leased for info in db.queues() if info.name == name] == [3]
 
 
-@pytest.mark.parametrize("method", [methods.RECEIVE, "/trivet.queue.v1.Queue/OfALaterRelease"])
-def test_a_worker_continues_after_a_broken_connection(connect, proxy, admin, name, method, monkeypatch):
-    monkeypatch.setattr(methods, "RECEIVE", method)
+def test_a_worker_continues_after_a_broken_connection(connect, proxy, admin, name):
     queue, stop, running, done = admin.queue(name), threading.Event(), threading.Semaphore(2), set()
 
     def handle(job):

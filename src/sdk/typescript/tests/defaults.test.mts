@@ -3,10 +3,9 @@
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import { test } from "node:test";
 
-import { status as Code } from "@grpc/grpc-js";
 import { Conflict, NotFound } from "trivet";
 
-import { Mock, refusal, value } from "./mock.mjs";
+import { Mock, value } from "./mock.mjs";
 import { client, db, newTable, Proxy, range, trivet, unique, until, warnedClient } from "./support.mjs";
 
 const HOUR_MS = 3_600_000;

@@ -7,7 +7,7 @@ import type { sendUnaryData } from "@grpc/grpc-js";
 import { Conflict, Decimal } from "trivet";
 
 import { Mock } from "./mock.mjs";
-import { client, db, range, trivet, unique, warnedClient } from "./support.mjs";
+import { db, trivet, unique, warnedClient } from "./support.mjs";
 
 test("an order is packed, refunded in part and credited, and JSON.stringify takes it", async () => {
   await trivet(["order", "setup"]);

@@ -2,11 +2,10 @@
 
 import { deepEqual, equal, ok, rejects } from "node:assert/strict";
 import { once } from "node:events";
-import type { Duplex } from "node:stream";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { status as Code, type sendUnaryData } from "@grpc/grpc-js";
+import { status as Code, type sendUnaryData, type ServerDuplexStream } from "@grpc/grpc-js";
 import { Conflict, LeaseBusy, LeaseLost, NotFound, Queue, Undetermined } from "trivet";
 
 import { Mock, status } from "./mock.mjs";
@@ -139,7 +138,7 @@ test("a worker reports its result after an outage, and continues", async (t) => 
 test("a worker acknowledges a job with all digits of its token", async (t) => {
   const mock = await Mock.start(t, () => ({}));
   const [stop, acknowledged] = [new AbortController(), [] as unknown[]];
-  mock.serve("trivet.queue.v1.Queue", "Receive", (stream: Duplex) => {
+  mock.serve("trivet.queue.v1.Queue", "Receive", (stream: ServerDuplexStream<object, object>) => {
     stream.write({ jobs: [{ key: "a", token: "18446744073709551615", dueMs: Date.now() + TIMEOUT_MS }] });
     stream.on("end", () => stream.end()).resume();
   });

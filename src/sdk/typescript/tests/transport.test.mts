@@ -10,7 +10,7 @@ import { join, resolve } from "node:path";
 import { test } from "node:test";
 
 import { type Metadata, type sendUnaryData, ServerCredentials, status as Code } from "@grpc/grpc-js";
-import { Invalid, Unauthenticated, Unavailable, Undetermined } from "trivet";
+import { Unauthenticated, Unavailable, Undetermined } from "trivet";
 
 import { Mock, refusal, status, value } from "./mock.mjs";
 import { client, ENDPOINT, gate, newTable, Proxy, range, run, TIMEOUT_MS, trivet, until } from "./support.mjs";

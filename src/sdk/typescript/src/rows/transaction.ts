@@ -218,7 +218,7 @@ async function writeBack(store: Store, contention: Contention, { draft, requirem
     throw error;
   }
   if (response.applied) return true;
-  const conflict = conflictOfDraft(store, response, whole);
+  const conflict = conflictOfDraft(response, whole);
   const isOutdated = conflict.condition !== undefined && conflict.condition >= requirements.length;
   if (isOutdated || !(await areCurrent(store, contention, draft))) return false;
   throw conflict;
@@ -243,12 +243,7 @@ async function areCurrent(store: Store, contention: Contention, { conditions }: 
   }
 }
 
-function conflictOfDraft(
-  store: Store,
-  response: WriteResponse,
-  { conditions, operations }: Draft,
-  indexes?: number[],
-): Conflict {
+function conflictOfDraft(response: WriteResponse, { conditions, operations }: Draft, indexes?: number[]): Conflict {
   return conflictOf(
     response,
     conditions.map((each) => each.condition),
@@ -279,7 +274,6 @@ export async function commit(store: Store, scope: Scope, given: MultiTableBatch)
   const response = await store.transact(scope, draft);
   if (!response.applied)
     throw conflictOfDraft(
-      store,
       response,
       draft,
       tests.flatMap((messages, index) => messages.map(() => index)),
