@@ -1,1 +1,1 @@
-"""The workloads, counters and tables that cluster/compare, cluster/versus and cluster/scale share."""
+"""The workloads, counters and tables that cluster/compare and cluster/benchmark share."""

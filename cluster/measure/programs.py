@@ -15,7 +15,8 @@ from .page import ROOT
 from .stores import helpers
 from .tables import markdown, progress
 
-# The script in cluster/, by group. The groups scale and views measure something else than the scripts of these names.
+BENCHMARK = str(ROOT / "cluster" / "benchmark")
+# The benchmark of each group. The groups scale and views measure something else than the benchmarks of these names.
 SCRIPTS = {name: name for name in ("overload", "backups", "capacity", "checks", "cost", "hot", "links", "lookups",
                                    "pauses", "profile", "quota", "sources", "switch", "versus")}
 SCRIPTS |= {"sizes": "scale", "view-lag": "views"}
@@ -71,7 +72,7 @@ def paragraphs_of(lines: Sequence[str]) -> Iterator[str]:
 def script(group: str, wanted: argparse.Namespace, results: Any) -> None:
     """A group of `SCRIPTS`."""
     binaries = {"versus": [wanted.baseline, os.environ["TRIVET_BIN"]], "cost": [wanted.baseline]}.get(group, [])
-    command = [str(ROOT / "cluster" / SCRIPTS[group]), *filter(None, binaries), *options_of(group, wanted)]
+    command = [BENCHMARK, SCRIPTS[group], *filter(None, binaries), *options_of(group, wanted)]
     results.publish(*paragraphs_of(output_of(command)))
 
 

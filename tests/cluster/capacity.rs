@@ -1,5 +1,5 @@
 //! `trivet cluster capacity` on a real cluster. Other programs may use all of the machine, so the test checks that the
-//! verdicts follow from the reported numbers. `cluster/capacity` compares the numbers with a measurement.
+//! verdicts follow from the reported numbers. `cluster/benchmark capacity` compares the numbers with a measurement.
 
 use serde_json::{Value, json};
 

@@ -53,11 +53,13 @@ fn each_benchmark_script_prints_its_result_table() {
     ];
     for (name, arguments, row, rows) in scripts {
         if ["quota", "scale"].contains(&name) && !can_set_quotas() {
-            println!("skipped: cluster/{name} (it needs root and writable cgroups)");
+            println!("skipped: cluster/benchmark {name} (it needs root and writable cgroups)");
             continue;
         }
-        let path = crate::harness::root().join("cluster").join(name);
-        let said = finish(Command::new(path).args(arguments).env("TRIVET_BIN", binary_path()));
+        let is_script = ["compare", "jobs"].contains(&name);
+        let (script, benchmark) = if is_script { (name, None) } else { ("benchmark", Some(name)) };
+        let path = crate::harness::root().join("cluster").join(script);
+        let said = finish(Command::new(path).args(benchmark).args(arguments).env("TRIVET_BIN", binary_path()));
         assert_eq!(said.code, 0, "{name}: {said:?}");
         assert_eq!(said.out.lines().filter(|line| line.contains(row)).count(), rows, "{name}: {said:?}");
         if ["failover", "pauses"].contains(&name) {

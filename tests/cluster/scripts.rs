@@ -55,7 +55,7 @@ const ROW_CACHE_BYTES: u64 = 64 << 20;
 const RESIDENT_BYTES_MAX: u64 = (300 << 20) + ROW_CACHE_BYTES;
 /// Maximum CPU time of three idle nodes together, in hundredths of a core. One task that spins exceeds it. Idle nodes
 /// need about a tenth of a core, depending on the machine and its load. The test prints the measured value, and
-/// `cluster/idle` measures it too.
+/// `cluster/benchmark idle` measures it too.
 const IDLE_PERCENT_MAX: u64 = 60;
 const IDLE_OVER: Duration = Duration::from_secs(10);
 /// Number of measurements until the nodes must be idle. During the first ones, they may still compact the imported

@@ -1,6 +1,6 @@
 """Prints how fast a table is backed up and restored, and what that costs clients.
 
-    cluster/backups [--rows 1000000] [--rounds 3] [--seconds 10] [--changes]
+    cluster/benchmark backups [--rows 1000000] [--rounds 3] [--seconds 10] [--changes]
 
 Starts three nodes and loads a table with rows of 256 bytes. Compares `trivet backup` with an export, which scans the table in
 the same way, and `trivet restore` with an import of the exported file. Then measures writes at 1,000 per second, first without

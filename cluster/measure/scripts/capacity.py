@@ -1,6 +1,6 @@
 """Compares the prediction of `trivet cluster capacity` for the loss of a node with a measurement.
 
-    cluster/capacity [--nodes 5] [--cores 0.3] [--rate 200] [--mix read=50,write=50] [--no-carriers] [--seconds 30]
+    cluster/benchmark capacity [--nodes 5] [--cores 0.3] [--rate 200] [--mix read=50,write=50] [--no-carriers] [--seconds 30]
 
 Puts each node under a processor quota and sends calls at a fixed rate. Reads the prediction for the loss of the busiest
 node, kills this node, and measures the processor time of the busiest one that is left. Balancing is paused, so only the

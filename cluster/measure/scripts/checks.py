@@ -1,6 +1,6 @@
 """Measures the processor time that the checks of replicas and the canaries cost an idle cluster.
 
-    cluster/checks [--rows 200000] [--shards 6] [--rounds 2] [--seconds 12]
+    cluster/benchmark checks [--rows 200000] [--shards 6] [--rounds 2] [--seconds 12]
 
 Starts three nodes, writes the rows, and turns the checks off and on in turn. A pass follows the last one after a second,
 so the checks use their whole share, as they do with much data. Exits with 1 if a node needs more than 2 % of a core.

@@ -1,8 +1,8 @@
 """Compares the processor time per call of this build with that of another.
 
-    cluster/cost OTHER_BINARY [--rounds 10] [--seconds 2]
-    cluster/cost --tls      compares this build with TLS, a token and a role with itself as an open cluster
-    cluster/cost OTHER_BINARY --orders 5000    compares the rates of `order create`, with this many orders in each round
+    cluster/benchmark cost OTHER_BINARY [--rounds 10] [--seconds 2]
+    cluster/benchmark cost --tls      compares this build with TLS, a token and a role with itself as an open cluster
+    cluster/benchmark cost OTHER_BINARY --orders 5000    compares the rates of `order create`, with this many orders in each round
 
 Starts three nodes of each build. 64 callers use them in turn, each with the client of its own build, and the order
 changes with each round. Prints medians, and the middle half of the ratios. Stops and wipes what it has started.

@@ -1,6 +1,6 @@
 """Kills, freezes or slows leaders under load and prints how long clients stalled.
 
-    cluster/failover [--kills 20] [--shards 64] [--clients 64] [--freeze | --slow] [--job] [--json FILE]
+    cluster/benchmark failover [--kills 20] [--shards 64] [--clients 64] [--freeze | --slow] [--job] [--json FILE]
 
 Starts three nodes and a table, and waits until its shards have a carrier. Each round loads all shards with reads and
 writes, kills the node that leads most of them (kill -9), restarts it and waits until the cluster is healthy. The stall of

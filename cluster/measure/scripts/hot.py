@@ -1,6 +1,6 @@
 """Prints what a hot key costs a cluster of three nodes.
 
-    cluster/hot [--rounds 5] [--seconds 3] [--callers 1024] [--cores 0.25]
+    cluster/benchmark hot [--rounds 5] [--seconds 3] [--callers 1024] [--cores 0.25]
 
 One key gets 60 % of all linearizable reads. Carriers are off, so that each node leads one shard throughout. Measures the
 throughput of a new client with and without shared reads, in turn and without a warm-up. Then counts the reads that reach

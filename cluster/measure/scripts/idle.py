@@ -1,6 +1,6 @@
 """Measures the cost of idle Raft groups.
 
-    cluster/idle [--groups 1000 | --tables N] [--nodes 3] [--rounds 1] [--seconds 60] [--rest 0] [--json FILE]
+    cluster/benchmark idle [--groups 1000 | --tables N] [--nodes 3] [--rounds 1] [--seconds 60] [--rest 0] [--json FILE]
                  [-- ARGUMENT OF trivet serve ...]
 
 Starts a cluster and creates tables with --groups shards in all, besides the system table's, or --tables tables of one shard.

@@ -1,6 +1,6 @@
 """Measures how fast links send to a webhook and to files, how far they lag, and how soon another runner continues.
 
-    cluster/links [--rows 200000] [--rate 5000] [--seconds 10]
+    cluster/benchmark links [--rows 200000] [--rate 5000] [--seconds 10]
 
 Starts three nodes and a runner, and loads a table with rows of 256 bytes. Only one link runs at a time.
 

@@ -1,6 +1,6 @@
 """Measures what a page of 20 rows of a view costs by value, compared with the same page by tag.
 
-    cluster/lookups [--rounds 5] [--seconds 10] [--json FILE]
+    cluster/benchmark lookups [--rounds 5] [--seconds 10] [--json FILE]
 
 Starts three nodes, builds a view of 1,000 users with 100 sales each, and alternates between the two reads. Compare
 figures only within one run, because clients and servers share the machine. Stops and wipes what it has started.

@@ -1,6 +1,6 @@
 """Prints what a cluster still serves while several times its peak load arrives.
 
-    cluster/overload [--times 5] [--seconds 60] [--cores 0.1] [--set KEY=VALUE] [--unary]
+    cluster/benchmark overload [--times 5] [--seconds 60] [--cores 0.1] [--set KEY=VALUE] [--unary]
 
 Starts three nodes with a tenth of a processor core each, so that the rest of the machine can overload them. Measures the
 peak throughput first. Then callers send several times as many calls; a tenth of them is of the class `critical`. Afterwards

@@ -1,6 +1,6 @@
 """Prints how long writes stall while a shard is split, merged, moved or transferred, and while it leaves or joins a carrier.
 
-    cluster/pauses [--times 50] [--rate 500] [--keys 20000] [--json FILE]
+    cluster/benchmark pauses [--times 50] [--rate 500] [--keys 20000] [--json FILE]
 
 Starts four nodes and a table of one shard with three replicas, and loads the table. Each window writes at an even rate for
 two seconds, makes one change in the middle and waits until the change is complete. The pause of a change is the longest

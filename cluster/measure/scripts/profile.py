@@ -1,6 +1,6 @@
 """Prints where the processor time of puts and gets goes, by number of shards.
 
-    cluster/profile [--shards 1,3,8,64] [--logs own,carrier] [--rounds 3] [--seconds 3] [--callers 64] [--perf]
+    cluster/benchmark profile [--shards 1,3,8,64] [--logs own,carrier] [--rounds 3] [--seconds 3] [--callers 64] [--perf]
 
 Starts three nodes for each number of shards and each kind of log:
   own      every shard keeps its own Raft log (carriers.gather_after_ms=0). Measures with the leaders spread over the nodes, and with

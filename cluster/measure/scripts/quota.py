@@ -1,6 +1,6 @@
 """Prints how a default table scales on nodes with processor quotas.
 
-    cluster/quota [--nodes 3 9] [--cores 0.15] [--mix read] [--shards N] [--seconds 20] [--timeout 180]
+    cluster/benchmark quota [--nodes 3 9] [--cores 0.15] [--mix read] [--shards N] [--seconds 20] [--timeout 180]
 
 For each number of nodes, starts a cluster, puts each node into a cgroup of its own, and saturates one table. Measures
 the time until every node leads a shard of the table, and the throughput before the table spreads and after balancing

@@ -1,10 +1,10 @@
 """Measures puts, gets and orders with views on clusters of several sizes, with the same share of a core for each node.
 
-    cluster/scale [--nodes 3 6 9] [--cores 0.15] [--only put,get,order] [--rounds 3] [--seconds 10] [--timeout 180]
+    cluster/benchmark scale [--nodes 3 6 9] [--cores 0.15] [--only put,get,order] [--rounds 3] [--seconds 10] [--timeout 180]
 
 Each table begins with two shards per node. The script saturates it until all nodes lead and its shards stay in place,
 pauses balancing, and measures. Gets use the table and the placement of the puts. Orders are new and have four rekeyed
-views; a round lasts until the views have applied them. cluster/quota measures how soon a table spreads.
+views; a round lasts until the views have applied them. cluster/benchmark quota measures how soon a table spreads.
 If a node leads no shard at the timeout, the script transfers a leadership to it, and counts that in the table.
 
 Needs root. Stops and wipes what it has started, and removes its cgroups. Exits with 1 if a call failed, a view is wrong,

@@ -1,6 +1,6 @@
 """Measures links from and to MariaDB and PostgreSQL.
 
-    cluster/sources [--only copy,age,age-cuts,memory,write-behind,schema] [--engine mariadb|postgres]
+    cluster/benchmark sources [--only copy,age,age-cuts,memory,write-behind,schema] [--engine mariadb|postgres]
 
 Each figure gets a new database server, three new nodes and a new runner. Rows have 256 bytes as JSON.
 

@@ -1,6 +1,6 @@
 """Prints how well rules work on a cluster of three nodes.
 
-    cluster/switch [--clients 50] [--switches 20] [--seconds 10]
+    cluster/benchmark switch [--clients 50] [--switches 20] [--seconds 10]
 
 Measures how soon clients learn that a rule was switched; how many calls a limit allows for a user whose calls reach the
 nodes in the ratio 80 : 15 : 5; how well a dry run predicts the refusals; and what reads with a fallback get while two of

@@ -1,6 +1,6 @@
 """Compares two binaries in alternating rounds, and prints their rates and their counts per operation.
 
-    cluster/versus OLD NEW [--only WORKLOAD,...] [--rounds 3] [--seconds 1] [--keys 20000] [--json FILE]
+    cluster/benchmark versus OLD NEW [--only WORKLOAD,...] [--rounds 3] [--seconds 1] [--keys 20000] [--json FILE]
 
 Workloads for --only, with 64 callers and 8 shards:
   get, unary-get, put, unary-put

@@ -1,6 +1,6 @@
 """Measures what a view costs and how well it keeps up.
 
-    cluster/views [--rounds 3] [--seconds 15] [--orders 200000] [--rows 1000000] [--json FILE]
+    cluster/benchmark views [--rounds 3] [--seconds 15] [--orders 200000] [--rows 1000000] [--json FILE]
 
 Starts three nodes and measures in this order:
   pace      writes orders at full speed, alternately without a view and with a view by user: the rates, the age of the view
