@@ -33,7 +33,7 @@ test("each call and stream states the version of the workspace", async (t) => {
   const remote = client(t, mock.address);
   await remote.table("t").get("k");
   await remote.snapshot();
-  await rejects(remote.table("t").watch()[Symbol.asyncIterator]().next(), REFUSAL);
+  await rejects(remote.table("t").watch({ after: 1n })[Symbol.asyncIterator]().next(), REFUSAL);
   await rejects(remote.queue("q").work(Boolean), REFUSAL);
 
   const stated = [...mock.streams, ...calls].map(({ metadata }) => metadata.get("trivet-version"));
