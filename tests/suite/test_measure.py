@@ -116,9 +116,10 @@ class Figures(unittest.TestCase):
 
 
 class Processes(unittest.TestCase):
-    def test_each_script_keeps_its_command_line(self):
+    def test_each_benchmark_gets_its_own_options(self):
         for name in (*programs.SCRIPTS.values(), "idle", "failover"):
-            self.assertIn(f"usage: {name} ", subprocess.check_output([CLUSTER / name, "--help"], text=True))
+            usage = subprocess.check_output([CLUSTER / "benchmark", name, "--help"], text=True)
+            self.assertIn(f"usage: benchmark {name} ", usage)
 
     def test_servers_and_files_end_with_their_run(self):
         pipes = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)
