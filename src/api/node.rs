@@ -5,13 +5,13 @@
 /// See [`trivet_node::membership`] for the full description.
 pub mod membership {
     pub use trivet_node::membership::{
-        Around, Bootstrap, Damage, DamageAsk, DamageReport, Given, Identity, LevelAnswer, LevelAsk, Member,
-        MemberClocks, MemberOptions, Reach, RevisionAsk, Who, keep_looking_for_others, start,
+        Around, Bootstrap, Damage, DamageAsk, DamageReport, Given, Identity, Member, MemberClocks, MemberOptions,
+        Reach, RevisionAsk, Who, keep_looking_for_others, start,
     };
 
     /// The feature levels that the builds of the members know, and the mark in their data directories.
     pub mod level {
-        pub use trivet_node::membership::level::{LevelAnswer, LevelAsk, answer};
+        pub use trivet_node::membership::level::answer;
     }
 
     /// Makes the other nodes remember each start of a member, so that they can reject an old copy of its data

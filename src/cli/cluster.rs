@@ -5,7 +5,7 @@ use std::time::Duration;
 use clap::Subcommand;
 use serde_json::json;
 use trivet_base::runtime::{Attempts, Clock};
-use trivet_base::types::{Error, Level, ProblemCode, Reason, in_words};
+use trivet_base::types::{Error, Level, ProblemCode, Reason, Release, in_words};
 use trivet_wire::admin::{ClusterStatus, LevelReport, NodeDetails};
 
 use super::capacity::{self, Capacity};
@@ -99,21 +99,16 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
 
 async fn upgrade(dry_run: bool, global: &Global) -> Ended {
     let admin = global.connect().await?.admin();
-    let nodes = admin.status().await.map(|status| status.nodes).unwrap_or_default();
-    let outdated = outdated_nodes(&nodes);
+    let nodes = admin.status().await?.nodes;
 
-    if let Some(outdated) = &outdated {
-        // A leader of an older build takes its own level for the newest, and the first release does not know the call.
-        let knows_more = |level: Level| nodes.iter().any(|node| Level::of_version(&node.version) > level);
-        let preview = admin.upgrade(true).await.ok();
-        if preview.is_none_or(|report| report.newest == report.level && knows_more(report.level)) {
-            return Err(Stop::error(outdated.clone()));
-        }
+    // A leader of the previous release would take its own level for the newest, and report success.
+    if let Some(running) = outdated_nodes(nodes.iter().filter(|node| node.alive)) {
+        return Err(Stop::error(running));
     }
 
     let report = admin.upgrade(dry_run).await?;
-    if let Some(outdated) = outdated {
-        eprintln!("note: {outdated}");
+    if let Some(stopped) = outdated_nodes(nodes.iter()) {
+        eprintln!("note: {stopped}");
     }
 
     if global.json() {
@@ -126,15 +121,15 @@ async fn upgrade(dry_run: bool, global: &Global) -> Ended {
 }
 
 /// Names the nodes that run an older build than this command, and the next step.
-fn outdated_nodes(nodes: &[NodeDetails]) -> Option<String> {
-    let old = nodes.iter().filter(|node| Level::of_version(&node.version) < Level::NEWEST);
+fn outdated_nodes<'a>(nodes: impl Iterator<Item = &'a NodeDetails>) -> Option<String> {
+    let old = nodes.filter(|node| Release::of_version(&node.version).is_some_and(|it| it < Release::CURRENT));
     let named: Vec<String> = old.map(|node| format!("node {} ({})", node.id.0, node.version)).collect();
     let (verb, pronoun) = match named.len() {
         0 => return None,
         1 => ("does", "it"),
         _ => ("do", "them"),
     };
-    Some(format!("{} {verb} not know {}: restart {pronoun} with a newer build first", in_words(&named), Level::NEWEST))
+    Some(format!("{} {verb} not know {}: restart {pronoun} with a newer build", in_words(&named), Level::NEWEST))
 }
 
 async fn balance(args: &Balance, global: &Global) -> Ended {

@@ -11,7 +11,7 @@ use trivet_base::runtime::{Instant, sleep, spawn, timeout};
 use trivet_base::types::{LINKS_TABLE, NodeId, Result, TableId};
 
 use crate::catalog_writes::writer::{CatalogWriter, STEP_TIMEOUT};
-use crate::nodes::recovery;
+use crate::nodes::{levels, recovery};
 use crate::requests::report_of;
 use crate::schema::views::{mark_ready_if_verified, unready_views};
 use crate::sharding::copies;
@@ -135,6 +135,8 @@ async fn maintain_catalog(writer: &CatalogWriter) -> Result<()> {
     if let Err(error) = recovery::advance_recovery(writer).await {
         tracing::debug!(%error, "a recovery could not continue; retrying");
     }
+
+    levels::migrate(writer).await?;
 
     // Each task checks the catalog cache first, because even a write that changes nothing asks a quorum.
     let stale: Option<NodeId> = directory.stale_replicas().map(|(_, replica)| replica.node).next();

@@ -16,12 +16,13 @@ use crate::checks::{AgreedAsk, DiffersAsk, PieceAsk};
 use crate::membership::feed_times::FeedTimesAsk;
 use crate::membership::lineage::{self, StartAsk};
 use crate::membership::quiet_spans::QuietSpansAsk;
-use crate::membership::{DamageAsk, FenceAsk, LevelAsk, RevisionAsk, level};
+use crate::membership::{DamageAsk, FenceAsk, RevisionAsk, level};
 use crate::monitor::{HealthAsk, LoadAsk, SamplesAsk, SlowEntriesAsk};
 use crate::owners::{NoticeAsk, OwnershipAsk, RevokeAsk};
 use crate::peers::Sign;
 use crate::peers::ask::{
-    ASK_TIMEOUT, Answers, IdentityAnswer, Introduction, JoinAnswer, JoinAsk, Question, ShardAsk, decode, encode, reply,
+    ASK_TIMEOUT, Answers, IdentityAnswer, Introduction, JoinAnswer, JoinAsk, LevelAsk, Question, ShardAsk, decode,
+    encode, reply,
 };
 use crate::replicas::{
     AllSealedAsk, FreeSpaceAsk, MemberAsk, NeededAsk, ReleaseAsk, RemovableAsk, SealAsk, SealedAsk, StoppingAsk,

@@ -262,6 +262,7 @@ async fn bootstrap_catalog_group(member: &Member) {
 async fn join(node: &Newcomer, cluster: ClusterId, record: &Record, level: Level) -> Result<()> {
     let member = &node.member;
     member.engine().raise_level(level)?;
+    member.peers().raise_mark(level);
 
     // The identity and the record go into one batch: a data directory with an identity also has its replica of shard 0,
     // and one without an identity has neither.

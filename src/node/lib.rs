@@ -3,6 +3,7 @@
 //! - `node`: starts and stops the parts; `options`: the configuration; `tuning`: options that change while it runs.
 //! - `formation`: how a node with an empty directory becomes a member: it bootstraps a cluster or joins one.
 //! - `peer_service`: receives the frames, snapshots and requests of other nodes; `answers`: answers their requests.
+//! - `upgrade`: whether this build may open the store of an earlier release.
 //! - `report`: what the node reports about itself.
 //!
 //! Guarantee: the node applies the desired state in the catalog, and resumes after a crash at any point. A request sent
@@ -34,6 +35,7 @@ mod sizes;
 #[doc(hidden)]
 pub mod testing;
 mod tuning;
+mod upgrade;
 
 pub use answers::{ChecksumAnswer, ChecksumAsk, KeysAsk, MiddleAsk, NoteChecksumAsk};
 pub use node::Node;
@@ -42,3 +44,4 @@ pub use peer_service::PeerService;
 pub use report::{NodeReport, ProcessorReport, ProcessorTime, ReportAsk, ShardReport, SpaceReport};
 pub use sizes::{Sizes, Work};
 pub use tuning::{Configuration, SettingValues, Tuning};
+pub use upgrade::check_upgrade;

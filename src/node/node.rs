@@ -7,7 +7,7 @@ use parking_lot::{Mutex, RwLock};
 use tokio::sync::{mpsc, watch};
 use trivet_base::catalog::{Directory, NodeState};
 use trivet_base::runtime::{Clock, Instant, sleep, spawn};
-use trivet_base::types::{Error, NodeId, QUOTAS_TABLE, Rank, Reason, Request, Response, Result};
+use trivet_base::types::{Error, Level, NodeId, QUOTAS_TABLE, Rank, Reason, Request, Response, Result};
 use trivet_shard::Registry;
 use trivet_storage::{Engine, LogWriter};
 
@@ -78,6 +78,11 @@ impl Node {
     ) -> Result<Arc<Node>> {
         let (signs, signs_seen) = mpsc::channel(SIGNS_MAX);
         let member = Member::load(member_options(&options), engine, signs)?;
+        // The migration of an older store has no way back, and begins before anything else writes to the store.
+        if member.identity().is_some() && member.engine().level() < Level::PREVIOUS {
+            member.mark(Level::NEWEST)?;
+        }
+
         let gatekeeper = Gatekeeper::start(&member, options.security.clone())?;
         let clocks = Arc::new(MemberClocks::new(member.clone()));
         let reach = Arc::new(Reach::new(member.clone()));
@@ -340,7 +345,7 @@ async fn renew_cuts(member: Arc<Member>, node: Weak<Node>) {
     }
 }
 
-fn member_options(options: &NodeOptions) -> MemberOptions {
+pub(super) fn member_options(options: &NodeOptions) -> MemberOptions {
     let NodeOptions { id, address, http_address, zone, bootstrap, version, clock, .. } = options.clone();
     let tls = options.security.as_ref().map(|security| security.certificates.outgoing().clone());
     let credentials = tls.map(Into::into).unwrap_or_default();

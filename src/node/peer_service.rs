@@ -7,19 +7,21 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use tokio::sync::{mpsc, oneshot};
 use tokio_stream::wrappers::ReceiverStream;
+use tonic::codegen::http::HeaderMap;
+use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Status, Streaming};
 use trivet_base::runtime::{spawn, timeout};
-use trivet_base::types::{Error, NodeId, Reason, ReplicaId, ShardId, Timestamp};
+use trivet_base::types::{Error, Level, NodeId, Reason, Release, ReplicaId, ShardId, Timestamp};
 use trivet_raft::{self as raft, Kind, SnapshotError};
 use trivet_shard::Summary;
-use trivet_wire as wire;
 use trivet_wire::proto::internal::peer_server::{Peer, PeerServer};
 use trivet_wire::proto::internal::{
     AskRequest, AskResponse, Frame, FrameBatch, SnapshotChunk, SnapshotDone, SnapshotHeader, Vote,
 };
+use trivet_wire::{self as wire, version};
 
 use super::node::Node;
-use crate::peers::ask::{Answers, open_to_strangers};
+use crate::peers::ask::{Answers, Introduction, Question, open_to_strangers};
 use crate::peers::{MESSAGE_BYTES_MAX, PendingResponses, STEP_FRAME, Sign, metrics, receive_header, stage};
 
 /// How long to hold a frame whose replica does not exist on this node. The replica may be about to be created.
@@ -69,6 +71,20 @@ impl PeerService {
         }
         Ok(())
     }
+
+    /// The release of the node that sent a call, unless this node refuses that release.
+    fn accepted_release(&self, metadata: &MetadataMap) -> Result<Release, Status> {
+        let release = version::stated(metadata.as_ref()).map_err(|error| wire::to_status(&error))?;
+        self.node.member().check_peer(release).map_err(|error| wire::to_status(&error))?;
+        Ok(release)
+    }
+
+    /// Checks a batch of an open stream, and takes over the mark of the sender's store.
+    fn accept_batch(&self, batch: &FrameBatch, sender: Release) -> Result<(), Error> {
+        self.check(batch.cluster, Some(NodeId(batch.to_node)))?;
+        self.node.member().check_peer(sender)?;
+        self.node.member().mark(Level(batch.mark))
+    }
 }
 
 #[tonic::async_trait]
@@ -76,23 +92,28 @@ impl Peer for PeerService {
     type FramesStream = ReceiverStream<Result<FrameBatch, Status>>;
 
     async fn frames(&self, request: Request<Streaming<FrameBatch>>) -> Result<Response<Self::FramesStream>, Status> {
-        let mut incoming = request.into_inner();
+        let (metadata, _, mut incoming) = request.into_parts();
         let hello = incoming
             .message()
             .await?
             .ok_or_else(|| Status::invalid_argument("the link was closed before its first batch"))?;
         self.check(hello.cluster, Some(NodeId(hello.to_node))).map_err(|error| wire::to_status(&error))?;
+        let sender = self.accepted_release(&metadata)?;
 
         let (flushes, outgoing) = mpsc::channel(FLUSHES_IN_FLIGHT_MAX);
         let service = self.clone();
-        spawn(async move { service.answer_frames(hello, incoming, flushes).await });
-        Ok(Response::new(ReceiverStream::new(outgoing)))
+        spawn(async move { service.answer_frames(hello, sender, incoming, flushes).await });
+
+        let mut headers = HeaderMap::new();
+        version::state(&mut headers);
+        Ok(Response::from_parts(MetadataMap::from_headers(headers), ReceiverStream::new(outgoing), Default::default()))
     }
 
     async fn snapshot(&self, request: Request<Streaming<SnapshotChunk>>) -> Result<Response<SnapshotDone>, Status> {
-        let mut chunks = request.into_inner();
+        let (metadata, _, mut chunks) = request.into_parts();
         let header = receive_header(&mut chunks).await?;
         self.check(header.cluster, None).map_err(|error| wire::to_status(&error))?;
+        self.accepted_release(&metadata)?;
 
         let space = self.node.fitness().space();
         if space.takes_no_more_of(ShardId(header.group)) {
@@ -105,7 +126,7 @@ impl Peer for PeerService {
     }
 
     async fn ask(&self, request: Request<AskRequest>) -> Result<Response<AskResponse>, Status> {
-        let question = request.into_inner();
+        let (metadata, _, question) = request.into_parts();
 
         // Cluster 0 means that the sender is a new node, which does not know its cluster yet. It may only send identity
         // and join requests.
@@ -118,6 +139,11 @@ impl Peer for PeerService {
             }
         } else if !open_to_strangers(&question.kind) {
             return Err(wire::to_status(&Error::new(Reason::WrongCluster, "the request names no cluster")));
+        }
+
+        // A node of an earlier release must find this one, to get the refusal that tells its operator what to do.
+        if question.kind != Introduction::KIND {
+            self.accepted_release(&metadata)?;
         }
 
         let body = self.node.answer(&question.kind, question.body).await.map_err(|error| wire::to_status(&error))?;
@@ -148,6 +174,7 @@ impl PeerService {
     async fn answer_frames(
         &self,
         hello: FrameBatch,
+        sender: Release,
         mut incoming: Streaming<FrameBatch>,
         flushes: mpsc::Sender<Result<FrameBatch, Status>>,
     ) {
@@ -171,11 +198,11 @@ impl PeerService {
                     let Ok(permit) = flushes.reserve().await else { return };
                     let frames = in_progress.flush_with(first).await;
                     let seen = clock.newest_seen().0;
-                    permit.send(Ok(FrameBatch { cluster, from_node, to_node, frames, seen }));
+                    permit.send(Ok(FrameBatch { cluster, from_node, to_node, frames, seen, ..FrameBatch::default() }));
                 }
                 batch = incoming.message(), if open && in_progress.count() < FRAMES_IN_PROGRESS_MAX => match batch {
                     Ok(Some(batch)) => {
-                        if self.check(batch.cluster, Some(NodeId(batch.to_node))).is_err() {
+                        if self.accept_batch(&batch, sender).is_err() {
                             return;
                         }
                         clock.observe(Timestamp(batch.seen));

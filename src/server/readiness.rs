@@ -123,7 +123,7 @@ pub(super) fn check_node(live: &Checks, ready: &Readiness, node: &Arc<Node>) {
 
     live.set("node", check(has_not_failed));
     ready.require("member", check(is_member));
-    ready.require("catalog", check(is_listed));
+    ready.require("catalog", check(has_usable_catalog));
     ready.require_beyond_any("disk", check(|node| node.fitness().check_disk().map_err(|error| error.message)));
     ready.require_beyond_any("clock", check(|node| node.clocks().check().map_err(|error| error.message)));
     ready.require_beyond_any("leader", check(|node| node.reach().check_catalog().map_err(|error| error.message)));
@@ -207,6 +207,11 @@ fn is_member(node: &Node) -> CheckResult {
 
 fn is_listed(node: &Node) -> CheckResult {
     node.directory().node(node.id()).map(|_| ()).ok_or_else(|| "the catalog does not list this node yet".into())
+}
+
+fn has_usable_catalog(node: &Node) -> CheckResult {
+    is_listed(node)?;
+    node.member().check_migrated().map_err(|error| error.message)
 }
 
 fn is_in_service(node: &Node) -> CheckResult {

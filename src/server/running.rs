@@ -12,7 +12,7 @@ use trivet_base::runtime::{self, Attempts, Clock, Task};
 use trivet_control::Control;
 use trivet_node::membership::{Bootstrap, Identity};
 use trivet_node::security::{SecurityOptions, TrustedProxies};
-use trivet_node::{Node, NodeOptions, ProcessorTime, Processors};
+use trivet_node::{Node, NodeOptions, ProcessorTime, Processors, check_upgrade};
 use trivet_raft as raft;
 use trivet_storage::{self as storage, Engine, LogWriter, Rocks};
 
@@ -144,12 +144,19 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     let http = Http::serve_node(http, endpoints, balancing, ready.writes.clone())
         .map_err(system_error("the HTTP port cannot be served"))?;
 
-    let engine = open_storage(&config).await?;
+    let options_for = |store: &dyn Engine| {
+        node_options(&config, address.clone(), http_address.clone(), security.clone(), store, &clock)
+    };
+    if let Some(earlier) = with_storage(&config, Rocks::inspect_earlier).await? {
+        check_upgrade(&options_for(&*earlier)?, earlier).await?;
+    }
+
+    let engine = with_storage(&config, Rocks::open).await?;
     ready.require("storage", || Ok(()));
     let started_node = Arc::new(OnceLock::new());
     let writer = LogWriter::start_with(engine.clone(), damaged_store::fatal_hook(&config, started_node.clone()))?;
 
-    let options = node_options(&config, address, http_address, security, &*engine, &clock)?;
+    let options = options_for(&*engine)?;
     // If the node does not start, stop the writer. Otherwise the writer's thread would still hold the store, and close
     // it only while the process is exiting.
     let started = Node::start_as(config.join_as, options, engine.clone(), writer.clone()).await;
@@ -325,7 +332,11 @@ fn reachable(text: &str, advertise: &str, bound_port: u16) -> String {
     }
 }
 
-async fn open_storage(config: &Config) -> Result<Arc<Rocks>, Error> {
+/// Creates the data directory if it is missing, and opens its store with `open`.
+async fn with_storage<T: Send + 'static>(
+    config: &Config,
+    open: fn(&storage::Options) -> storage::Result<T>,
+) -> Result<T, Error> {
     let mut options = storage::Options::new(config.data.join(storage::STORE));
     // The configuration limits these sizes, so the shifts cannot overflow.
     options.block_cache_bytes = (config.block_cache_mb as usize) << 20;
@@ -341,7 +352,7 @@ async fn open_storage(config: &Config) -> Result<Arc<Rocks>, Error> {
             };
             Error::System { what: format!("the data directory {} cannot be created{hint}", data.display()), source }
         })?;
-        Ok(Rocks::open(&options)?)
+        Ok(open(&options)?)
     });
     opened.await.map_err(|error| Error::System {
         what: "storage cannot be opened".into(),

@@ -287,6 +287,11 @@ pub trait Engine: Reader {
     /// opens.
     fn staging(&self) -> PathBuf;
 
+    /// The feature level that a build must know to open the store.
+    fn level(&self) -> Level {
+        Level::PREVIOUS
+    }
+
     /// Durably marks the store, so that only builds that know this feature level can open it. A store that is marked
     /// with a higher level keeps it. The default implementation suits an engine whose data no other build opens.
     fn raise_level(&self, level: Level) -> Result<()> {

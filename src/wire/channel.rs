@@ -24,6 +24,7 @@ use trivet_base::types::ClusterId;
 
 use super::names::{self, Unresolved};
 use super::tls::{AccessToken, Credentials, Distrust, Tls};
+use super::version;
 
 pub use super::names::awaits_name_server;
 
@@ -212,6 +213,7 @@ impl Service<http::Request<Body>> for Channel {
     }
 
     fn call(&mut self, mut request: http::Request<Body>) -> ResponseFuture {
+        version::state(request.headers_mut());
         let meant = self.meant.get().and_then(|cluster| http::HeaderValue::from_str(&cluster.to_string()).ok());
         if let Some(meant) = meant {
             request.headers_mut().insert(CLUSTER_HEADER, meant);

@@ -35,6 +35,7 @@ mod questions;
 mod responses;
 pub mod tls;
 pub mod unary;
+pub mod version;
 mod writes;
 
 pub use answers::{decode_header, encode_header};

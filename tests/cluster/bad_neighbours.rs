@@ -8,7 +8,7 @@ use trivet::wire::proto::internal::peer_client::PeerClient;
 use trivet::wire::proto::internal::{AskRequest, FrameBatch};
 use trivet::wire::proto::v1::TopologyRequest;
 
-use crate::harness::{Cluster, Entry, Finished, Node, binary, finish, refused};
+use crate::harness::{Cluster, Entry, Finished, Node, binary, finish, get, put, refused};
 
 /// Asserts that a start was refused: the exit code is neither success nor a signal, and the output contains these
 /// words.
@@ -41,6 +41,35 @@ async fn messages_from_another_cluster_or_for_another_node_are_refused() {
     // A node refuses requests that are meant for another node.
     refused(peer.ask(AskRequest { cluster: ours, to_node: 2, ..report }).await, "NOT_READY");
     cluster.healthy().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn callers_of_an_earlier_release_are_refused_before_they_change_anything() {
+    fn of_version<T>(version: &str, message: T) -> tonic::Request<T> {
+        let mut request = tonic::Request::new(message);
+        request.metadata_mut().insert("trivet-version", version.parse().unwrap());
+        request
+    }
+    let cluster = Cluster::relaxed_with_table(1).await;
+    let mut kv = cluster.kv(1);
+
+    let status = kv.put(of_version("0.5.3", put("t", "k", "old"))).await.expect_err("the client is too old");
+    assert_eq!(crate::harness::reason(&status), "INVALID_REQUEST");
+    assert!(status.message().contains("upgrade the client"), "{status:?}");
+    refused(kv.put(of_version("latest", put("t", "k", "odd"))).await, "INVALID_REQUEST");
+    assert_eq!(kv.get(get("t", "k")).await.expect("no version counts as 0.6.0").into_inner().found, None);
+    for version in ["0.6.0", "0.7.2", "0.12.0"] {
+        kv.put(of_version(version, put("t", "k", version))).await.expect(version);
+    }
+
+    // A node of 0.6.0 states no version, and does not know the level of a new cluster.
+    let ours = cluster.cluster(1).topology(TopologyRequest {}).await.expect("a topology").into_inner().cluster;
+    let mut peer = PeerClient::new(cluster.bare(1));
+    let hello = FrameBatch { cluster: ours, from_node: 2, to_node: 1, ..FrameBatch::default() };
+    refused(peer.frames(tokio_stream::once(hello.clone())).await.map(drop), "NODE_ID_TAKEN");
+    peer.frames(of_version(env!("CARGO_PKG_VERSION"), tokio_stream::once(hello))).await.expect("a node of this build");
+    let report = AskRequest { cluster: ours, from_node: 2, to_node: 1, kind: "report".into(), body: "null".into() };
+    refused(peer.ask(report).await, "NODE_ID_TAKEN");
 }
 
 #[tokio::test(flavor = "multi_thread")]

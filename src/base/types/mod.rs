@@ -26,6 +26,7 @@ mod outage;
 mod position;
 mod problem;
 mod rank;
+mod release;
 mod request;
 mod rule;
 mod schema;
@@ -70,6 +71,7 @@ pub use outage::{KnownOutage, in_words, lost_majority, nodes_are_down};
 pub use position::{Position, Step};
 pub use problem::{Problem, ProblemCode, Severity};
 pub use rank::{Class, Rank};
+pub use release::Release;
 pub use request::{
     Action, Answer, Change, ChangeKind, ChangesPage, ChangesRequest, Condition, Header, Observed, Operation, Outcome,
     Outcomes, Page, Read, ReadLevel, Request, RequestId, Response, Role, Row, ScanBounds, ScanRequest, Test, Token,

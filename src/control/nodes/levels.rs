@@ -1,22 +1,20 @@
-//! Raises the feature level of the cluster ([`Level`]) when an operator requests it.
+//! Raises the feature level of the cluster ([`Level`]): when an operator requests it, or to migrate older data.
 //!
-//! 1. Every node must respond, and its build must know the new level.
+//! 1. The build of every node that responds must know the new level.
 //! 2. The catalog says that the level is being raised. From then on, nodes with older builds cannot join.
-//! 3. Every node marks its data directory, so that older builds refuse to open it. The list of nodes is read again
-//!    until all of them have done so, because a node may have joined just before step 2.
+//! 3. The leader and all nodes that respond mark their stores, so that older builds refuse to open them.
 //! 4. The catalog makes the level active.
 //!
-//! So no older build can take part once the level is active. If a node stops responding in between, the level stays as
-//! it was, and the operator repeats the request.
+//! A node that is down gets the mark when it returns, or is refused if its build is too old (`node::membership::level`).
+//! If the leader stops in between, the level stays as it was, and the operator repeats the request.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use futures::future::{BoxFuture, join_all};
 use trivet_base::catalog::{Directory, LevelRow, change};
-use trivet_base::types::{Error, Incarnation, Level, NodeId, Reason, Result, Timestamp};
+use trivet_base::types::{Error, Level, NodeId, Reason, Release, Result, Timestamp};
 use trivet_node::Node;
-use trivet_node::membership::{LevelAnswer, LevelAsk};
-use trivet_node::peers::ask::Question;
+use trivet_node::peers::ask::{LevelAsk, Question};
 use trivet_wire::admin::LevelReport;
 
 use crate::catalog_writes::revisions::wait_for_revision;
@@ -39,8 +37,7 @@ impl Control {
     /// Raises the feature level to the newest one that the builds of all nodes know. Changes nothing if the cluster has
     /// this level already.
     ///
-    /// Errors: `INVALID_REQUEST` if a node does not respond, or if its build knows no higher level while those of other
-    /// nodes do.
+    /// Errors: `INVALID_REQUEST` if the build of a running node knows no higher level while this build does.
     pub fn upgrade(&self, dry_run: bool) -> BoxFuture<'_, Result<LevelReport>> {
         Box::pin(upgrade(&self.node, dry_run))
     }
@@ -61,12 +58,13 @@ pub async fn upgrade_here(
 ) -> Result<(LevelReport, Timestamp)> {
     let node = writer.node();
     let directory = writer.fresh_directory(node.clock().now() + STEP_TIMEOUT).await?;
-    let answers = levels(node, &directory, None).await?;
+    let known = ask_nodes(node, &directory, None).await;
 
+    // Once the store of the leader is marked, nodes with older builds are shut out, so they have no say.
     let level = directory.level().level;
-    let oldest = answers.iter().min_by_key(|(_, answer)| answer.newest);
-    let (&id, LevelAnswer { newest, .. }) = oldest.ok_or_else(|| Error::internal("the catalog lists no node"))?;
-    let newest = (*newest).max(level);
+    let oldest = known.iter().min_by_key(|&(_, newest)| newest);
+    let (&id, &newest) = oldest.ok_or_else(|| Error::internal("the catalog lists no node that responds"))?;
+    let newest = newest.max(node.member().peers().mark()).max(level);
     if newest == level && level < Level::NEWEST {
         let version = directory.node(id).map(|row| row.version.clone()).unwrap_or_default();
         return Err(Error::invalid(format!(
@@ -76,27 +74,31 @@ pub async fn upgrade_here(
         )));
     }
 
-    let report = LevelReport { level, newest, nodes: answers.len() as u32 };
+    let report = LevelReport { level, newest, nodes: known.len() as u32 };
     if dry_run || newest == level {
         return Ok((report, directory.revision()));
     }
 
-    // From this write on, older builds cannot join. One may have joined just before, so repeat until every listed node
-    // has marked its data directory.
     set_level(writer, LevelRow { level, next: Some(newest) }).await?;
-    let mut marked: BTreeSet<(NodeId, Incarnation)> = BTreeSet::new();
-    loop {
-        let directory = writer.fresh_directory(node.clock().now() + STEP_TIMEOUT).await?;
-        if directory.nodes().all(|row| marked.contains(&(row.id, row.incarnation))) {
-            break;
-        }
-        let answers = levels(node, &directory, Some(newest)).await?;
-        marked = answers.into_iter().map(|(node, answer)| (node, answer.incarnation)).collect();
-    }
+    // The leader's mark travels with its log entries, so each store that gets the new level has the mark.
+    node.member().mark(newest)?;
+    ask_nodes(node, &directory, Some(newest)).await;
 
     set_level(writer, LevelRow { level: newest, next: None }).await?;
     tracing::info!(level = newest.0, "raised the feature level of the cluster");
     Ok((LevelReport { level: newest, ..report }, writer.revision()))
+}
+
+/// Raises the level of data from before the previous release, on the leader of shard 0. Clients wait for that.
+pub async fn migrate(writer: &CatalogWriter) -> Result<()> {
+    let is_older = |directory: &Directory| directory.level().level < Level::PREVIOUS;
+    let node = writer.node();
+
+    // The cache of a new leader may be outdated, and only an operator may raise the level of the previous release.
+    if is_older(&node.directory()) && is_older(&*writer.fresh_directory(node.clock().now() + STEP_TIMEOUT).await?) {
+        upgrade_here(writer, UpgradeAsk { dry_run: false }).await?;
+    }
+    Ok(())
 }
 
 async fn set_level(writer: &CatalogWriter, row: LevelRow) -> Result<()> {
@@ -108,24 +110,14 @@ async fn set_level(writer: &CatalogWriter, row: LevelRow) -> Result<()> {
     set.await.map(|_| ())
 }
 
-/// Asks all nodes which levels they know, and has them mark their data directories if `mark` is set.
-async fn levels(node: &Node, directory: &Directory, mark: Option<Level>) -> Result<BTreeMap<NodeId, LevelAnswer>> {
+/// The newest level of each node that responds. With `mark`, the nodes first mark their stores.
+async fn ask_nodes(node: &Node, directory: &Directory, mark: Option<Level>) -> BTreeMap<NodeId, Level> {
     let question = LevelAsk { mark };
-
     let asked = directory.nodes().map(|row| async {
-        match node.member().peers().ask(row.id, &question).await {
-            Ok(answer) => Ok((row.id, answer)),
-            // A build without feature levels does not know the question.
-            Err(error) if error.reason == Reason::InvalidRequest && mark.is_none() => {
-                Ok((row.id, LevelAnswer { newest: Level::FIRST, incarnation: row.incarnation }))
-            }
-            Err(error) if matches!(error.reason, Reason::NotReady | Reason::DeadlineExceeded) => Err(Error::invalid(
-                format!("node {} does not respond: start it, or decommission it ({})", row.id.0, error.message),
-            )),
-            Err(error) => Err(Error::invalid(format!("node {}: {}", row.id.0, error.message))),
-        }
+        let answer = node.member().peers().ask(row.id, &question).await.ok()?;
+        Some((row.id, answer.newest))
     });
-    join_all(asked).await.into_iter().collect()
+    join_all(asked).await.into_iter().flatten().collect()
 }
 
 /// The result of a check of the feature level or the edition in `directory`. A node that has lost its disk knows neither
@@ -149,13 +141,20 @@ pub fn note(directory: &Directory) -> Option<String> {
 
     // A cluster that is not bootstrapped yet has no level.
     directory.cluster()?;
-    if level >= Level::NEWEST || directory.nodes().any(|row| Level::of_version(&row.version) < Level::NEWEST) {
-        return None;
+    let is_earlier = |version: &str| Release::of_version(version).is_some_and(|it| it < Release::CURRENT);
+    let earlier = directory.nodes().find(|row| is_earlier(&row.version));
+    match (earlier, level < Level::NEWEST) {
+        (Some(row), false) => Some(format!(
+            "{} last ran {}, which does not know {level}: start it with {}",
+            row.id,
+            row.version,
+            Release::VERSION
+        )),
+        (None, true) => Some(format!(
+            "all nodes run {} or later, but the cluster is at {level}: `trivet cluster upgrade --dry-run` shows what \
+             a higher one enables",
+            Release::CURRENT
+        )),
+        (Some(_), true) | (None, false) => None,
     }
-
-    let version = Level::NEWEST.since().unwrap_or_default();
-    Some(format!(
-        "all nodes run {version} or later, but the cluster is at {level}: `trivet cluster upgrade --dry-run` shows \
-         what a higher one enables"
-    ))
 }

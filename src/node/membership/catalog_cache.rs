@@ -122,7 +122,7 @@ async fn changes_between(
 }
 
 /// Reads all rows of the catalog at `revision`.
-pub(super) async fn read(member: &Member, revision: Timestamp) -> Result<Directory> {
+pub(crate) async fn read(member: &Member, revision: Timestamp) -> Result<Directory> {
     let engine = member.engine().clone();
     let now_ms = member.clock().wall_ms();
 

@@ -76,6 +76,7 @@ impl Member {
             options,
         });
 
+        member.peers.raise_mark(member.engine.level());
         if let Some(identity) = stored {
             member.adopt(identity);
         }

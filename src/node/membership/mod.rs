@@ -6,7 +6,7 @@
 //! - [`recovery`]: what a node stores about a recovery from a lost quorum.
 //! - `neighbours`: finds the other members when their addresses have changed.
 //! - `catalog_cache`: keeps this node's copy of the catalog up to date.
-//! - `level`: the feature levels that this node's build knows, and the mark in its data directory.
+//! - `level`: the mark of the store, which shuts out the builds that do not know its feature level.
 //! - `records`: stores named records about this node in its data directory.
 //! - `damage`: the damage that is known in this node's data.
 //! - `outage`: errors that name the table and the nodes that are down.
@@ -43,12 +43,12 @@ mod reach;
 pub mod records;
 pub mod recovery;
 
+pub(crate) use catalog_cache::read as read_catalog;
 pub use clocks::MemberClocks;
 pub use damage::{Damage, DamageAsk, DamageReport};
 pub use fences::{FenceAsk, FenceStep, FencedRange};
 pub use identity::Identity;
 pub use leaders::RevisionAsk;
-pub use level::{LevelAnswer, LevelAsk};
 pub use member::Member;
 pub use neighbours::{Around, Given, Who};
 pub use options::{Bootstrap, MemberOptions};

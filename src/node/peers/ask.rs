@@ -3,7 +3,7 @@
 //! A request is a type that implements [`Question`], defined beside the code that answers it. Table data is sent this
 //! way only for views.
 //!
-//! Nodes of older releases send and answer the same requests. So never change the name of a request or the existing
+//! Nodes of the previous release send and answer the same requests. So never change the name of a request or the existing
 //! fields of its document; new fields need a default.
 
 use std::time::Duration;
@@ -155,6 +155,31 @@ pub enum JoinAnswer {
         #[serde(default)]
         level: Level,
     },
+}
+
+/// Asks a node for the newest feature level that its build knows. With `mark`, the node first marks its store, so that
+/// builds that do not know this level refuse it.
+#[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
+pub struct LevelAsk {
+    /// The level to mark the store with.
+    pub mark: Option<Level>,
+}
+
+impl Question for LevelAsk {
+    const KIND: &'static str = "level";
+    type Answer = LevelAnswer;
+}
+
+/// The response to [`LevelAsk`].
+#[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
+pub struct LevelAnswer {
+    /// The newest feature level that the node's build knows.
+    pub newest: Level,
+    /// Identifies the node's data directory.
+    pub incarnation: Incarnation,
+    /// The feature level of the cluster, if the node has read the catalog. The previous release omits it.
+    #[serde(default)]
+    pub active: Option<Level>,
 }
 
 /// The body of requests that name a shard only.

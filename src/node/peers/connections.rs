@@ -1,7 +1,7 @@
 //! The other nodes: their addresses, and one stream to each of them for the messages of all Raft groups.
 
 use std::collections::HashMap;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
@@ -11,14 +11,14 @@ use parking_lot::{Mutex, RwLock};
 use tokio::sync::{mpsc, oneshot};
 use tonic::transport::Endpoint;
 use trivet_base::runtime::{Clock, Instant, Live, spawn};
-use trivet_base::types::{ClusterId, Error, NodeId, Result, ShardId};
+use trivet_base::types::{ClusterId, Error, Level, NodeId, Result, ShardId};
 use trivet_raft::{Cut, Outgoing, Transport, TransportError};
 use trivet_wire::proto::internal::peer_client::PeerClient;
 use trivet_wire::proto::internal::{Frame, SnapshotHeader, Vote};
 use trivet_wire::{Channel, Credentials};
 
 use super::addresses::Addresses;
-use super::ask::Answers;
+use super::ask::{Answers, LevelAsk};
 use super::frames::{LastReceived, QUEUE_FRAMES_MAX, QueuedFrame, maintain_connection};
 use super::snapshots;
 
@@ -63,6 +63,8 @@ pub struct Peers {
     pub(super) credentials: Credentials,
     /// The cluster that every message names; 0 until this node is a member.
     pub(super) cluster: AtomicU64,
+    /// See [`Peers::mark`].
+    mark: AtomicU32,
     addresses: RwLock<HashMap<NodeId, Addresses>>,
     connections: RwLock<HashMap<NodeId, Arc<PeerConnection>>>,
     /// When each node last answered the request that all nodes send regularly. Followers exchange no frames.
@@ -78,7 +80,7 @@ pub struct Peers {
 }
 
 trivet_base::thread_safe!(
-    Peers: me, address, clock, credentials, cluster, addresses, connections, answered, kept, signs, own_answers,
+    Peers: me, address, clock, credentials, cluster, mark, addresses, connections, answered, kept, signs, own_answers,
     snapshot_rate
 );
 
@@ -118,6 +120,7 @@ impl Peers {
             clock,
             credentials,
             cluster: AtomicU64::new(0),
+            mark: AtomicU32::new(Level::PREVIOUS.0),
             addresses: RwLock::new(HashMap::from([(me, own)])),
             connections: RwLock::default(),
             answered: Mutex::default(),
@@ -154,6 +157,16 @@ impl Peers {
     /// The cluster of this node, once it is a member of one.
     pub fn cluster(&self) -> Option<ClusterId> {
         Some(ClusterId(self.cluster.load(Ordering::Relaxed))).filter(|cluster| cluster.0 != 0)
+    }
+
+    /// The feature level that a peer must know: the mark of this node's store, and at least the previous release's level.
+    pub fn mark(&self) -> Level {
+        Level(self.mark.load(Ordering::Acquire))
+    }
+
+    /// Notes that the store has this mark.
+    pub(crate) fn raise_mark(&self, level: Level) {
+        self.mark.fetch_max(level.0, Ordering::AcqRel);
     }
 
     /// Updates a node's address from the catalog. An existing connection stays open; the next one uses the new address.
@@ -299,12 +312,15 @@ impl Transport for PeerTransport {
         snapshot: Box<dyn Cut>,
     ) -> BoxFuture<'static, Result<Vote, TransportError>> {
         header.cluster = self.0.cluster.load(Ordering::Relaxed);
-        let address = self.0.address(to);
-        let credentials = self.0.credentials.clone();
-        let rate = self.0.snapshot_rate.clone();
+        let peers = self.0.clone();
         Box::pin(async move {
-            let address = address.ok_or_else(|| TransportError::Unreachable(format!("{to} has no known address")))?;
-            snapshots::send(&credentials, &address, header, snapshot, rate).await
+            // An earlier build would install the snapshot before its response could reveal that build.
+            let marked = peers.ask(to, &LevelAsk { mark: Some(peers.mark()) }).await;
+            marked.map_err(|error| TransportError::Unreachable(error.message))?;
+
+            let address =
+                peers.address(to).ok_or_else(|| TransportError::Unreachable(format!("{to} has no known address")))?;
+            snapshots::send(&peers.credentials, &address, header, snapshot, peers.snapshot_rate.clone()).await
         })
     }
 }

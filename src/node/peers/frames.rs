@@ -10,10 +10,10 @@ use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot};
 use tokio_stream::wrappers::ReceiverStream;
 use trivet_base::runtime::{Backoff, Clock, Instant, sleep, timeout, yield_now};
-use trivet_base::types::{NodeId, Timestamp};
+use trivet_base::types::{Level, NodeId, Timestamp};
 use trivet_raft::TransportError;
-use trivet_wire::Channel;
 use trivet_wire::proto::internal::{Frame, FrameBatch};
+use trivet_wire::{Channel, version};
 
 use super::connections::{CONNECT_TIMEOUT, Peers, Sign, endpoint, peer_client, root_cause};
 use super::metrics;
@@ -90,6 +90,8 @@ fn fail_unsent((_, answer): QueuedFrame, why: &str) {
 struct FrameStream {
     flushes: mpsc::Sender<FrameBatch>,
     answers: tonic::Streaming<FrameBatch>,
+    /// The newest feature level that the peer's build knows.
+    known: Level,
 }
 
 /// Connects to a peer. After a failure, the next attempt uses the peer's other address, if it has one.
@@ -114,12 +116,16 @@ async fn open_stream(peers: &Peers, to: NodeId, address: &str) -> Result<FrameSt
         };
         let _ = flushes.try_send(hello);
 
-        let answers = peer_client(channel)
+        let response = peer_client(channel)
             .frames(ReceiverStream::new(outgoing))
             .await
-            .map_err(|status| status.message().to_owned())?
-            .into_inner();
-        Ok(FrameStream { flushes, answers })
+            .map_err(|status| status.message().to_owned())?;
+
+        let known = version::stated(response.metadata().as_ref()).map_err(|error| error.message)?.level();
+        if known < peers.mark() {
+            return Err(format!("{to} does not know {}: restart it with a newer build", peers.mark()));
+        }
+        Ok(FrameStream { flushes, answers: response.into_inner(), known })
     };
 
     timeout(2 * CONNECT_TIMEOUT, attempt).await.unwrap_or_else(|| Err(format!("{address} did not answer in time")))
@@ -134,7 +140,7 @@ async fn exchange_frames(
     first: QueuedFrame,
     queue: &mut mpsc::Receiver<QueuedFrame>,
 ) {
-    let FrameStream { flushes, mut answers } = stream;
+    let FrameStream { flushes, mut answers, known } = stream;
     let mut pending: PendingAnswers = HashMap::new();
     let mut next_correlation = 1u64;
     let mut unsent = vec![first];
@@ -156,7 +162,13 @@ async fn exchange_frames(
             };
             let Ok(permit) = permit else { break };
 
+            // The mark is read after the frames, so it is at least as high as it was when they were made.
             fill_flush(&mut unsent, queue);
+            let mark = peers.mark();
+            if known < mark {
+                break;
+            }
+
             let mut frames = Vec::with_capacity(unsent.len());
             for (mut frame, answer) in unsent.drain(..) {
                 frame.correlation = next_correlation;
@@ -173,6 +185,7 @@ async fn exchange_frames(
                 to_node: to.0,
                 frames,
                 seen: peers.clock.newest_seen().0,
+                mark: mark.0,
             });
         }
 

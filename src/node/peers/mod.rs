@@ -15,7 +15,7 @@
 //! that Raft backs off. A broken connection is also a [`Sign`] that the process of the peer may have ended.
 //!
 //! Every message names its cluster, and the node or replica that it is meant for. A node refuses messages that are not
-//! meant for it.
+//! meant for it. No frame or snapshot goes to a build that does not know the feature level in [`Peers::mark`].
 //!
 //! Out of scope: the receiving side, which needs the replicas of the node (`node::peer_service`).
 

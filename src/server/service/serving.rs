@@ -5,6 +5,7 @@
 //! - An address may be reused for a node of another cluster, which may even have a table of the same name. So callers
 //!   send the id of their cluster with each call ([`CLUSTER_HEADER`]). Calls without this header are served too, because
 //!   a new client does not know the id yet.
+//! - A client that is too old might write what this build misreads, so it is refused before any service sees its call.
 
 use std::convert::Infallible;
 use std::future::{Ready, ready};
@@ -57,6 +58,8 @@ impl<S: Service<Request, Response = Response, Error = Infallible>> Service<Reque
 }
 
 fn check(node: &Node, request: &Request) -> Result<()> {
+    wire::version::stated(request.headers())?.check_client()?;
+
     let Some(identity) = node.member().identity() else {
         return if request.uri().path() == STATUS_METHOD { Ok(()) } else { node.is_ready() };
     };
@@ -75,5 +78,5 @@ fn check(node: &Node, request: &Request) -> Result<()> {
         let text = "this node is starting, and has not read the catalog yet: wait, or use another node";
         return Err(Error::new(Reason::NotReady, text));
     }
-    Ok(())
+    node.member().check_migrated()
 }

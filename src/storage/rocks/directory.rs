@@ -52,9 +52,7 @@ impl StoreDirectory {
         let mark = if is_new { create_mark(path)? } else { open_mark(path)? };
 
         let level = level.unwrap_or(Level::FIRST);
-        let directory = StoreDirectory { path: path.to_owned(), _lock: lock, is_new, level, mark };
-        directory.empty_staging()?;
-        Ok(directory)
+        Ok(StoreDirectory { path: path.to_owned(), _lock: lock, is_new, level, mark })
     }
 
     /// Directory of RocksDB's files.
@@ -94,7 +92,8 @@ impl StoreDirectory {
             .map_err(|error| Error::io("cannot write", &path, error))
     }
 
-    fn empty_staging(&self) -> Result<()> {
+    /// Removes the files that the last process has staged.
+    pub(super) fn empty_staging(&self) -> Result<()> {
         let path = self.staging();
         let empty = || -> io::Result<()> {
             match fs::remove_dir_all(&path) {
@@ -107,7 +106,7 @@ impl StoreDirectory {
 }
 
 /// Reads the feature level of the store in a directory. `None` if no store was completely created there.
-fn read_format(path: &Path) -> Result<Option<Level>> {
+pub(super) fn read_format(path: &Path) -> Result<Option<Level>> {
     let format = path.join("FORMAT");
     let text = match fs::read_to_string(&format) {
         Ok(text) => text,

@@ -83,6 +83,13 @@ impl Database {
     }
 }
 
+/// What a store is opened for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Access {
+    Read,
+    Write,
+}
+
 /// The storage engine on disk.
 pub struct Rocks {
     reads: PointReads,
@@ -104,6 +111,7 @@ pub struct Rocks {
     /// The first error that left the contents of the disk unknown, in any thread. RocksDB forgets some such errors, and
     /// reports others only to the next writer.
     broken: OnceLock<Error>,
+    access: Access,
 }
 
 impl Rocks {
@@ -112,6 +120,19 @@ impl Rocks {
     /// Returns [`Error::Locked`] if the directory is in use, [`Error::Foreign`] if it is not a Trivet store,
     /// [`Error::LogShrank`] if the log lost durable records, and [`Error::Corruption`] if files are missing or damaged.
     pub fn open(options: &Options) -> Result<Arc<Rocks>> {
+        Rocks::open_for(Access::Write, options)
+    }
+
+    /// Opens a store that an earlier release could still open, and leaves its files as they are. All writes fail.
+    /// `None` if the directory has no such store. The errors are those of [`Rocks::open`].
+    pub fn inspect_earlier(options: &Options) -> Result<Option<Arc<Rocks>>> {
+        match directory::read_format(&options.directory)? {
+            Some(level) if level < Level::NEWEST => Rocks::open_for(Access::Read, options).map(Some),
+            _ => Ok(None),
+        }
+    }
+
+    fn open_for(access: Access, options: &Options) -> Result<Arc<Rocks>> {
         let path = options.directory.clone();
         let mut directory = StoreDirectory::open(&path)?;
 
@@ -120,7 +141,15 @@ impl Rocks {
         let mut database_options = options::database(options);
         database_options.create_if_missing(directory.is_new);
         let families = options::families(options, directory.level, &cache, &horizons);
-        let db = DB::open_cf_descriptors(&database_options, directory.database(), families)?;
+        let db = match access {
+            Access::Read => {
+                DB::open_cf_descriptors_read_only(&database_options, directory.database(), families, false)?
+            }
+            Access::Write => {
+                directory.empty_staging()?;
+                DB::open_cf_descriptors(&database_options, directory.database(), families)?
+            }
+        };
 
         // RocksDB drops everything after a damaged record without an error. Only the mark reveals such a loss.
         let recovered = db.latest_sequence_number();
@@ -146,6 +175,7 @@ impl Rocks {
             options: options.clone(),
             replacing: Mutex::new(()),
             broken: OnceLock::new(),
+            access,
         }))
     }
 
@@ -247,6 +277,10 @@ impl Rocks {
 impl Drop for Rocks {
     /// Closes the store cleanly: all writes and the mark become durable.
     fn drop(&mut self) {
+        if self.access == Access::Read {
+            return;
+        }
+
         let _hurry = PACER.hurry();
         let closed = self.sync().and_then(|()| self.database.directory.lock().mark.sync());
         if let Err(error) = closed {
@@ -448,9 +482,13 @@ impl Engine for Rocks {
         self.database.directory.lock().staging()
     }
 
+    fn level(&self) -> Level {
+        self.database.directory.lock().level
+    }
+
     fn raise_level(&self, level: Level) -> Result<()> {
         let mut directory = self.database.directory.lock();
-        let gains_zstd = directory.level < Level::ZSTD && level >= Level::ZSTD;
+        let gains_zstd = directory.level < Level::PREVIOUS && level >= Level::PREVIOUS;
         directory.raise_level(level).inspect_err(|error| self.break_if_io(error))?;
         drop(directory);
 

@@ -119,7 +119,7 @@ const WRITEBACK_BYTES: u64 = 1 << 20;
 const PERIODIC_COMPACTION_SECONDS: u64 = 3 * 24 * 60 * 60;
 /// The effort of zstd. The lowest one keeps compactions cheap.
 const ZSTD_EFFORT: i32 = 1;
-/// The option that an open store gets at [`Level::ZSTD`]. Older builds cannot read such files.
+/// The option that an open store gets with the mark [`Level::PREVIOUS`]. Some older builds cannot read such files.
 pub(super) const ZSTD_ON_LAST_LEVEL: (&str, &str) = ("bottommost_compression", "kZSTD");
 
 /// The name of a family on disk.
@@ -184,7 +184,7 @@ pub(super) fn families(
 
     // The zeros are options of zlib, and the size of a dictionary.
     data.set_bottommost_compression_options(0, ZSTD_EFFORT, 0, 0, true);
-    if level >= Level::ZSTD {
+    if level >= Level::PREVIOUS {
         data.set_bottommost_compression_type(DBCompressionType::Zstd);
     }
 

@@ -113,12 +113,39 @@ fn a_store_is_marked_with_the_highest_feature_level_that_it_has_had() {
     let format = || fs::read_to_string(directory.path().join("FORMAT")).unwrap();
     let store = open(directory.path()).unwrap();
     assert_eq!(format(), "trivet storage 1\n");
-    for level in [Level::HISTORY_HOLDS, Level::FIRST, Level::HISTORY_HOLDS] {
+    for level in [Level(1), Level::FIRST, Level(1)] {
         store.raise_level(level).unwrap();
         assert_eq!(format(), "trivet storage 2\n");
     }
     drop(store);
     open(directory.path()).unwrap();
+}
+
+#[test]
+fn inspecting_a_store_of_an_earlier_release_changes_no_file() {
+    let directory = tempfile::tempdir().unwrap();
+    let options = Options::new(directory.path());
+    assert!(Rocks::inspect_earlier(&options).unwrap().is_none(), "there is no store yet");
+
+    let store = open(directory.path()).unwrap();
+    let mut batch = Batch::new();
+    batch.put(Family::Raft, &b"key"[..], &b"only in the log"[..]);
+    store.write(batch).unwrap();
+    drop(store);
+
+    let files = || {
+        let entries = [directory.path().to_owned(), directory.path().join("db")].map(|it| fs::read_dir(it).unwrap());
+        let paths = entries.into_iter().flatten().map(|entry| entry.unwrap().path());
+        paths.map(|path| (path.clone(), fs::read(path).ok())).collect::<std::collections::BTreeMap<_, _>>()
+    };
+    let before = files();
+    let inspected = Rocks::inspect_earlier(&options).unwrap().expect("a store with the first mark");
+    assert_eq!(dump_all(&*inspected, Family::Raft).len(), 1);
+    drop(inspected);
+    assert!(files() == before);
+
+    open(directory.path()).unwrap().raise_level(Level::NEWEST).unwrap();
+    assert!(Rocks::inspect_earlier(&options).unwrap().is_none());
 }
 
 #[test]

@@ -109,10 +109,10 @@ fn size_with_digits(store: &Rocks, directory: &Path) -> u64 {
 fn a_store_uses_zstd_only_after_it_has_shut_older_builds_out() {
     let directory = tempfile::tempdir().unwrap();
     let store = open(directory.path()).unwrap();
-    store.raise_level(Level(Level::ZSTD.0 - 1)).unwrap();
+    store.raise_level(Level(3)).unwrap();
     assert!(size_with_digits(&store, directory.path()) > MIB * 8 / 10);
 
-    store.raise_level(Level::ZSTD).unwrap();
+    store.raise_level(Level::PREVIOUS).unwrap();
     assert!(size_with_digits(&store, directory.path()) < MIB * 6 / 10);
 
     drop(store);
