@@ -12,4 +12,5 @@ mod layers;
 mod licences;
 mod source;
 mod tiers;
+mod versions;
 mod words;
