@@ -5,11 +5,10 @@
 ///
 /// See [`trivet_projection`] for the full description.
 pub mod projection {
-    pub use trivet_projection::basic::{Definition, KeyFormat, Source};
     pub use trivet_projection::{
-        Aggregate, BadDocuments, Census, Contribution, DEFINITION_BYTES_MAX, Definition as FullDefinition, Effect,
-        Fetch, Function, Join, Kind, Members, OrderBy, PartitionValue, Preview, Projected, Projector, Recompute,
-        RowChange, RowSum, Source as FullSource, Surveyor, VIEW_KEY_BYTES_MAX, Window, apply, coalesce, hidden_prefix,
-        hides, is_of_group, stops_at_bad_documents, tag_of_text, tag_of_values, values_of_tag,
+        Aggregate, BadDocuments, Census, Contribution, DEFINITION_BYTES_MAX, Definition, Effect, Fetch, Function, Join,
+        KeyFormat, Kind, Members, OrderBy, PartitionValue, Preview, Projected, Projector, Recompute, RowChange, RowSum,
+        Source, Surveyor, VIEW_KEY_BYTES_MAX, Window, apply, coalesce, hidden_prefix, hides, is_of_group,
+        stops_at_bad_documents, tag_of_text, tag_of_values, values_of_tag,
     };
 }

@@ -5,7 +5,7 @@ use std::str::FromStr;
 use trivet_base::types::{Error, Result};
 
 use super::excerpt::shortened;
-use super::filter::{split_arguments, token_length};
+use super::expression::{split_arguments, token_length};
 use super::paths::check_path;
 
 /// The names of the aggregate functions.
@@ -83,7 +83,7 @@ impl FromStr for Function {
     }
 }
 
-/// Any entry of `[aggregates]`. Programs match [`Function`] exhaustively, so that enum can gain no variant.
+/// Any entry of `[aggregates]`.
 pub(crate) enum Measure {
     Function(Function),
     /// The number of different values of this field.
@@ -122,7 +122,8 @@ impl FromStr for Measure {
             },
             _ => text.parse().map(Measure::Function),
         };
-        // The fifth edition reads `sum(a) / sum(b)` as the sum of a field named `a) / sum(b`.
+        // `sum(a) / sum(b)` passes as the sum of a field named `a) / sum(b`, because stored definitions can have that
+        // meaning. `Definition::has_formulas` finds all formulas.
         measure.or_else(|error| if is_formula(text) { Ok(Measure::Formula) } else { Err(error) })
     }
 }

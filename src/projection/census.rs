@@ -11,7 +11,7 @@ use super::definition::{Definition, Kind, PATH_BYTES_MAX};
 use super::document::{without_mark, without_piece};
 use super::elements::{DocumentFields, counter_document, counter_of, path_inside};
 use super::empty_sums::EmptySums;
-use super::filter::{ExpressionPlace, Filter};
+use super::expression::ExpressionPlace;
 use super::number_forms::NumberForms;
 use super::projector::Projector;
 use super::related::{Fetch, Join, KEY_FIELD, our_fields};
@@ -36,11 +36,9 @@ pub struct Census {
     pub belonging: u64,
     /// Bad documents by reason: how many, and the key of one. A reason names fields and contains no values.
     pub unfit: BTreeMap<String, (u64, Vec<u8>)>,
-    /// Bad documents that the newest edition of the rules for views would accept.
-    pub outdated: u64,
-    /// Documents that are not bad, and that the newest edition would treat differently.
+    /// Always 0. Nodes of version 0.6.0 cannot read findings without this field.
     #[serde(default)]
-    pub changed: u64,
+    pub(crate) outdated: u64,
     /// Fields that the definition names and no document has.
     pub lacking: BTreeSet<String>,
     /// Names of fields that documents have.
@@ -61,8 +59,6 @@ pub struct Census {
 pub struct Surveyor {
     source: usize,
     projector: Projector,
-    /// The definition compiled for the newest edition of the rules for views, if the view follows another edition.
-    newest: Option<Projector>,
     is_counter: bool,
     /// Whether the documents come from a join, which marks the bad ones.
     is_joined: bool,
@@ -74,31 +70,27 @@ pub struct Surveyor {
     /// The fields that each calculation in an aggregate reads.
     operands: BTreeMap<String, BTreeSet<String>>,
     number_forms: NumberForms,
-    /// `None` in editions that cannot compute what the warning advises.
-    empty_sums: Option<EmptySums>,
+    empty_sums: EmptySums,
     census: Census,
 }
 
 impl Surveyor {
     /// Starts without findings. The projector must have been compiled from this definition for this edition.
     pub fn compile(definition: &Definition, source: usize, projector: Projector, edition: Edition) -> Result<Surveyor> {
-        let newest =
-            (edition != Edition::NEWEST).then(|| Projector::compile(definition, Edition::NEWEST).ok()).flatten();
-        let empty_sums = edition.has_sql_nulls().then(|| EmptySums::new(definition));
-        let definition = &*definition.without_formulas(edition)?;
+        let empty_sums = EmptySums::new(definition);
+        let definition = &*definition.without_formulas()?;
         let operands = definition.operands_of(source, edition)?;
         let census = Census { lacking: definition.fields_of(source, &operands)?, ..Census::default() };
 
         let declared = definition.sources.get(source);
         let mut through_lists = census.lacking.clone();
-        for path in declared.map(|source| definition.paths_without_lists(source, edition)).unwrap_or_default() {
+        for path in declared.map(paths_without_lists).unwrap_or_default() {
             through_lists.remove(&path);
         }
 
         Ok(Surveyor {
             source,
             projector,
-            newest,
             is_counter: declared.is_some_and(|source| source.counter),
             is_joined: declared.is_some_and(|source| !source.joins.is_empty()),
             table: declared.map(|source| source.table.clone()).unwrap_or_default(),
@@ -120,7 +112,8 @@ impl Surveyor {
         let warnings = (census.documents <= COMPARED_WITH_SQL).then(BTreeSet::new);
         let mut findings = Findings { warnings, ..Findings::default() };
         let parts = self.projector.examine(self.source, key, value, &mut findings);
-        if let Some(sums) = self.empty_sums.as_mut().filter(|_| parts.is_ok()) {
+        if parts.is_ok() {
+            let sums = &mut self.empty_sums;
             findings.summed.drain(..).for_each(|(tag, argument, has_value)| sums.note(tag, argument, has_value));
         }
         census.remarks.extend(findings.into_remarks(&self.table));
@@ -139,17 +132,8 @@ impl Surveyor {
                 if !parts.is_empty() && census.belonging <= COMPARED_WITH_SQL {
                     self.number_forms.examine_types(value, &mut census.remarks);
                 }
-
-                let differs = |newest: &Projector| {
-                    newest.contributions(self.source, key, value) != Ok(newest.without_shared_members(parts))
-                };
-                census.changed += u64::from(self.newest.as_ref().is_some_and(differs));
             }
-            Err(why) => {
-                census.unfit.entry(why).or_insert_with(|| (0, key.to_vec())).0 += 1;
-                let fits = |newest: &Projector| newest.tag_of(self.source, key, value).is_ok();
-                census.outdated += u64::from(self.newest.as_ref().is_some_and(fits));
-            }
+            Err(why) => census.unfit.entry(why).or_insert_with(|| (0, key.to_vec())).0 += 1,
         }
 
         // Look for fields in the document that paths read: without the mark of a join, and a counter as an object.
@@ -162,7 +146,6 @@ impl Surveyor {
             && let Ok(mut fields) = DocumentFields::parse(value, list)
         {
             fields.element_joins = &self.element_joins;
-            fields.is_lenient = true;
             let elements = fields.elements().unwrap_or_default();
             let is_in_list = |path: &str| {
                 let has_values = |path| elements.iter().any(|element| fields.values(path, element).next().is_some());
@@ -177,15 +160,9 @@ impl Surveyor {
         census.remember_names(value, list);
     }
 
-    /// Examines a document that the view's edition leaves out because it has a time to live.
-    pub fn add_left_out(&mut self, key: &[u8], value: &[u8]) {
-        let belongs = |newest: &Projector| matches!(newest.tag_of(self.source, key, value), Ok(Some(_)));
-        self.census.changed += u64::from(self.newest.as_ref().is_some_and(belongs));
-    }
-
     /// Ends the survey, and returns the findings about all added documents.
     pub fn census(mut self) -> Census {
-        self.census.remarks.extend(self.empty_sums.iter().flat_map(|sums| sums.warnings(&self.census.lacking)));
+        self.census.remarks.extend(self.empty_sums.warnings(&self.census.lacking));
         self.census
     }
 }
@@ -240,19 +217,16 @@ impl Census {
 
     /// Adds the findings about other documents of the same source.
     pub fn add(&mut self, other: Census) {
-        // Documents that an edition leaves out count only as changed.
-        self.changed += other.changed;
         if other.documents == 0 {
             return;
         }
         if self.documents == 0 {
-            *self = Census { changed: self.changed, ..other };
+            *self = other;
             return;
         }
 
         self.documents += other.documents;
         self.belonging += other.belonging;
-        self.outdated += other.outdated;
         self.remarks.extend(other.remarks);
         for (why, (documents, key)) in other.unfit {
             self.unfit.entry(why).or_insert((0, key)).0 += documents;
@@ -355,31 +329,13 @@ impl Definition {
         Ok(fields)
     }
 
-    /// The paths of a source that find no value inside a list, other than that of `for_each`.
-    fn paths_without_lists(&self, source: &Source, edition: Edition) -> Vec<String> {
-        if !edition.combines_steps() {
-            return source.paths().into_iter().chain(self.aggregated_paths()).collect();
-        }
-        let include = source.include.clone().filter(|_| source.distinct);
-        Source { include, ..source.clone() }.paths()
-    }
-
     /// The fields of a source that each calculation in an aggregate reads.
     fn operands_of(&self, source: usize, edition: Edition) -> Result<BTreeMap<String, BTreeSet<String>>> {
         let mut operands = BTreeMap::new();
         let Some(declared) = self.sources.get(source) else { return Ok(operands) };
-        if edition.has_sql_nulls() {
-            for expression in SourceExpressions::compile(self, declared)?.iter() {
-                if let ExpressionPlace::Aggregate(calculation) = &expression.place {
-                    operands.insert(calculation.clone(), expression.expected_fields(declared.for_each.as_deref()));
-                }
-            }
-            return Ok(operands);
-        }
-
-        for (expression, usage) in self.expressions_of(declared, edition) {
-            if let ExpressionPlace::Aggregate(calculation) = usage.place {
-                operands.insert(calculation, Filter::fields(&expression, declared.for_each.as_deref())?);
+        for expression in SourceExpressions::compile(self, declared, edition)?.iter() {
+            if let ExpressionPlace::Aggregate(calculation) = &expression.place {
+                operands.insert(calculation.clone(), expression.expected_fields(declared.for_each.as_deref()));
             }
         }
         Ok(operands)
@@ -391,7 +347,7 @@ impl Definition {
         let Some(declared) = self.sources.get(source) else { return Ok(fields) };
         fields.extend(declared.for_each.clone());
         fields.extend(declared.paths().into_iter().filter(|path| !declared.fields.contains_key(path)));
-        for expression in SourceExpressions::compile(self, declared)?.iter() {
+        for expression in SourceExpressions::compile(self, declared, Edition::Sixth)?.iter() {
             if !matches!(expression.place, ExpressionPlace::Aggregate(_)) {
                 fields.extend(expression.expected_fields(declared.for_each.as_deref()));
             }
@@ -407,6 +363,12 @@ impl Definition {
         }
         Ok(fields)
     }
+}
+
+/// The paths of a source that find no value inside a list, other than that of `for_each`.
+fn paths_without_lists(source: &Source) -> Vec<String> {
+    let include = source.include.clone().filter(|_| source.distinct);
+    Source { include, ..source.clone() }.paths()
 }
 
 /// Whether a path names a fetched field, which no document needs to have.
@@ -432,10 +394,10 @@ where = "!has(doc.gone) && doc.state != 'test' && doc.lines.all(line, line.n > 0
 sum = "sum(amount)"
 "#;
 
-    fn surveyor(text: &str, edition: Edition) -> Surveyor {
+    fn surveyor(text: &str) -> Surveyor {
         let definition = Definition::parse(text).expect("one");
-        let projector = Projector::compile(&definition, edition).expect("one");
-        Surveyor::compile(&definition, 0, projector, edition).expect("one")
+        let projector = Projector::compile(&definition, Edition::NEWEST).expect("one");
+        Surveyor::compile(&definition, 0, projector, Edition::NEWEST).expect("one")
     }
 
     fn order(user: &str, state: &str, amount: &str) -> String {
@@ -444,7 +406,7 @@ sum = "sum(amount)"
 
     #[test]
     fn documents_are_counted_as_used_excluded_or_unusable_by_a_view() {
-        let mut survey = surveyor(TOTALS, Edition::First);
+        let mut survey = surveyor(TOTALS);
         for (key, value) in [
             ("a", order("1", "paid", "5")),
             ("b", order("null", "paid", "5")),
@@ -456,25 +418,23 @@ sum = "sum(amount)"
             survey.add(key.as_bytes(), value.as_bytes());
         }
         let census = survey.census();
-        assert_eq!((census.documents, census.belonging, census.outdated), (6, 1, 1));
-        assert_eq!(census.unfit.values().map(|(documents, _)| documents).sum::<u64>(), 4);
+        assert_eq!((census.documents, census.belonging), (6, 2));
+        assert_eq!(census.unfit.values().map(|(documents, _)| documents).sum::<u64>(), 3);
         assert_eq!(census.unfit["the field user.id is missing or empty"], (2, b"b".to_vec()));
         assert_eq!(census.lacking, BTreeSet::new());
         assert!(census.names.contains("user.id") && census.names.contains("amount"), "{:?}", census.names);
     }
 
     #[test]
-    fn documents_that_a_rebuild_would_treat_differently_are_counted() {
-        let text = TOTALS.replace("doc.state != 'test'", "timestamp(doc.state).getFullYear() == 2025");
-        for (edition, belonging, changed) in [(Edition::Second, 1, 1), (Edition::NEWEST, 2, 0)] {
-            let mut survey = surveyor(&text, edition);
-            survey.add(b"a", order("1", "2025-12-31T23:30:00Z", "5").as_bytes());
-            survey.add(b"b", order("1", "2026-01-01T01:30:00+02:00", "5").as_bytes());
-            survey.add(b"c", format!(r#"{{"{}":1}}"#, "x".repeat(PATH_BYTES_MAX + 1)).as_bytes());
-            let census = survey.census();
-            assert_eq!((census.belonging, census.changed), (belonging, changed));
-            assert!(census.names.iter().all(|name| name.len() <= PATH_BYTES_MAX));
-        }
+    fn names_that_no_definition_can_have_are_not_remembered() {
+        let mut survey = surveyor(TOTALS);
+        survey.add(b"c", format!(r#"{{"a":1,"a.b":1,"{}":1}}"#, "x".repeat(PATH_BYTES_MAX + 1)).as_bytes());
+        assert_eq!(survey.census().names, BTreeSet::from(["a".to_owned()]));
+    }
+
+    #[test]
+    fn findings_have_the_field_that_the_previous_release_requires() {
+        assert_eq!(serde_json::to_value(Census::default()).expect("plain data")["outdated"], 0);
     }
 
     #[test]
@@ -483,17 +443,17 @@ sum = "sum(amount)"
             TOTALS.replace("user.id", "usr.id").replace("sum(amount)", "sum(ammount)").replace("state", "Stat_e");
         let mut all = Census::default();
         for key in ["a", "b"] {
-            let mut survey = surveyor(&text, Edition::NEWEST);
+            let mut survey = surveyor(&text);
             survey.add(key.as_bytes(), order("1", "paid", "5").as_bytes());
             all.add(survey.census());
-            all.add(surveyor(&text, Edition::NEWEST).census());
+            all.add(surveyor(&text).census());
         }
         assert_eq!(all.documents, 2);
         let reported: Vec<_> = all.lacking.iter().map(|path| (path.as_str(), all.nearest(path))).collect();
         assert_eq!(reported, [("Stat_e", Some("state")), ("ammount", Some("amount")), ("usr.id", Some("user.id"))]);
         assert_eq!((all.nearest("at"), all.nearest("colour")), (None, None));
         // A field that some documents have is not reported.
-        let mut survey = surveyor(&text, Edition::NEWEST);
+        let mut survey = surveyor(&text);
         survey.add(b"c", br#"{"usr":{"id":3},"Stat_e":"x","lines":[]}"#);
         all.add(survey.census());
         assert_eq!(all.lacking, BTreeSet::from(["ammount".to_owned()]));

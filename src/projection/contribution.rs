@@ -9,18 +9,17 @@ use trivet_base::types::{self, Edition, percent_encoded};
 
 use super::aggregates::Measure;
 use super::average::counted;
-use super::computed::{ComputedFields, check_field_of_elements};
 use super::decimal::Decimal;
 use super::definition::{BadDocuments, Definition, Function, Kind};
 use super::document::{Document, Scalar, scalar_of, without_mark, without_piece};
 use super::elements::{DocumentFields, Element, counter_document, counter_of};
-use super::filter::{ExpressionPlace, Filter, FilterRun};
 use super::key::{self, VIEW_KEY_BYTES_MAX};
 use super::order::{canonical_json, ordering, sort_value};
 use super::source::{PartitionValue, Source};
 use super::source_expressions::{DocumentRun, EvaluatedDocument, SourceExpressions, partition_path};
 use super::spelling::Spelling;
 use super::time_zone::TimeZones;
+use super::validation::check_field_of_elements;
 
 /// Memory reserved at once for the part of a key after its tag, in bytes.
 const REST_BYTES_USUAL: usize = 80;
@@ -85,31 +84,23 @@ pub(crate) struct Contributor {
     /// Whether a value that cannot be used makes its document bad, because the view must stop at it.
     is_strict: bool,
     element_joins: Vec<String>,
-    expressions: EditionExpressions,
+    expressions: SourceExpressions,
+    zones: Arc<TimeZones>,
     partition: Vec<TagValue>,
-}
-
-/// The `where` and the computed fields of a source.
-enum EditionExpressions {
-    UpToFifth { filter: Option<Box<Filter>>, computed: ComputedFields },
-    FromSixth { expressions: Box<SourceExpressions>, zones: Arc<TimeZones> },
 }
 
 /// One of the values of a tag.
 struct TagValue {
     name: String,
-    /// The path that reads it, unless it has an expression of an edition before the sixth.
+    /// The path that reads it.
     path: String,
-    expression: Option<Filter>,
 }
 
-/// The row whose contributions are being computed. `value` and `document` differ only for a counter.
+/// The row whose contributions are being computed.
 struct SourceRow<'a> {
     key: &'a [u8],
     /// The value that a row of the view has without `include`.
     value: &'a [u8],
-    /// The document that paths and expressions read.
-    document: &'a [u8],
     /// If the document has only one of the many matches of a join: the name of that match.
     piece: Option<&'a str>,
     fields: DocumentFields<'a>,
@@ -125,31 +116,20 @@ impl Contributor {
         tag_prefix: &str,
     ) -> types::Result<Contributor> {
         let declared = definition.sources[number].clone();
-        let compile = |text: &str, place| Filter::compile_for(text, declared.usage(place), edition, zones.clone());
 
         let mut partition = Vec::new();
         for (place, value) in declared.partition().iter().enumerate() {
-            let (path, expression) = match value {
-                PartitionValue::Field(path) => (path.clone(), None),
-                PartitionValue::Computed { .. } if edition.has_sql_nulls() => (partition_path(place), None),
-                PartitionValue::Computed { expression, .. } => {
-                    (String::new(), Some(compile(expression, ExpressionPlace::Partition)?))
-                }
+            let path = match value {
+                PartitionValue::Field(path) => path.clone(),
+                PartitionValue::Computed { .. } => partition_path(place),
             };
-            partition.push(TagValue { name: value.name().to_owned(), path, expression });
+            partition.push(TagValue { name: value.name().to_owned(), path });
         }
 
-        let expressions = if edition.has_sql_nulls() {
-            let expressions = SourceExpressions::compile(definition, &declared)?;
-            for name in expressions.fields_of_elements().filter(|_| declared.distinct) {
-                check_field_of_elements(&declared, name)?;
-            }
-            EditionExpressions::FromSixth { expressions: expressions.into(), zones: zones.clone() }
-        } else {
-            let filter = declared.filter.as_deref().map(|text| compile(text, ExpressionPlace::Where)).transpose()?;
-            let computed = ComputedFields::new(definition, &declared, edition, zones)?;
-            EditionExpressions::UpToFifth { filter: filter.map(Box::new), computed }
-        };
+        let expressions = SourceExpressions::compile(definition, &declared, edition)?;
+        for name in expressions.fields_of_elements().filter(|_| declared.distinct) {
+            check_field_of_elements(&declared, name)?;
+        }
 
         Ok(Contributor {
             number,
@@ -159,10 +139,11 @@ impl Contributor {
             measures: definition.measures()?.into_iter().map(|(_, measure)| measure).collect(),
             counts_distinct: definition.counts_distinct(),
             tag_prefix: tag_prefix.to_owned(),
-            shared: shared_members(definition, edition)?,
+            shared: shared_members(definition)?,
             is_strict: definition.on_bad_document == BadDocuments::Stop,
             element_joins: declared.joins_beside_elements(),
             expressions,
+            zones: zones.clone(),
             partition,
             declared,
         })
@@ -199,13 +180,7 @@ impl Contributor {
 
     /// A row that is no document is bad, unless `where` excludes it by its key.
     fn of_unreadable(&self, key: &[u8], why: String) -> Result<Vec<Contribution>> {
-        let is_excluded = match &self.expressions {
-            EditionExpressions::FromSixth { expressions, zones } => expressions.excludes_key(key, zones),
-            EditionExpressions::UpToFifth { filter, .. } => {
-                self.declared.counter && filter.as_ref().is_some_and(|filter| filter.passes(key, b"{}") == Ok(false))
-            }
-        };
-        if is_excluded { Ok(Vec::new()) } else { Err(why) }
+        if self.expressions.excludes_key(key, &self.zones) { Ok(Vec::new()) } else { Err(why) }
     }
 
     fn of_document<'a>(
@@ -221,10 +196,10 @@ impl Contributor {
             Err(why) => return self.of_unreadable(key, why),
         };
         fields.element_joins = &self.element_joins;
-        fields.is_lenient = self.edition.has_sql_nulls();
 
-        let mut input = SourceRow { key, value, document, piece, fields };
-        let EvaluatedDocument { elements, computed } = self.evaluate(&input, findings.warnings.as_mut())?;
+        let mut input = SourceRow { key, value, piece, fields };
+        let run = DocumentRun { key, fields: &input.fields, zones: &self.zones, warnings: findings.warnings.as_mut() };
+        let EvaluatedDocument { elements, computed } = self.expressions.evaluate(run)?;
         if elements.is_empty() {
             return Ok(Vec::new());
         }
@@ -253,24 +228,6 @@ impl Contributor {
         findings.flaw.take_if(|_| self.is_strict).map_or(Ok(all), Err)
     }
 
-    /// Selects the elements that pass `where`, and computes their fields.
-    fn evaluate<'a>(
-        &'a self,
-        input: &SourceRow<'a>,
-        warnings: Option<&mut BTreeSet<String>>,
-    ) -> Result<EvaluatedDocument<'a>> {
-        let SourceRow { key, fields, .. } = input;
-        match &self.expressions {
-            EditionExpressions::FromSixth { expressions, zones } => {
-                expressions.evaluate(DocumentRun { key, fields, zones, warnings })
-            }
-            EditionExpressions::UpToFifth { filter, computed } => {
-                let elements = passing_elements(filter.as_deref(), input)?;
-                Ok(EvaluatedDocument { computed: computed.evaluate(key, fields, &elements)?, elements })
-            }
-        }
-    }
-
     /// Groups elements by their tags.
     fn elements_by_tag<'a>(
         &'a self,
@@ -278,19 +235,12 @@ impl Contributor {
         elements: Vec<Element<'a>>,
     ) -> Result<BTreeMap<String, Vec<Element<'a>>>> {
         let mut by_tag: BTreeMap<String, Vec<Element<'a>>> = BTreeMap::new();
-        let run = |filter: &'a Filter| filter.run_on(input.key, input.document);
-        let runs = self.partition.iter().map(|value| value.expression.as_ref().map(run).transpose());
-        let mut runs: Vec<Option<FilterRun<'a>>> = runs.collect::<Result<_>>()?;
-
         for element in elements {
-            let values = self.partition.iter().zip(&mut runs).map(|(TagValue { name, path, .. }, run)| match run {
-                Some(run) => run.text(name, element.raw).map(Cow::Owned),
-                None => tag_text(input, name, path, &element),
-            });
+            let values = self.partition.iter().map(|TagValue { name, path }| tag_text(input, name, path, &element));
             let mut values = match values.collect::<Result<Vec<Cow<'a, str>>>>() {
                 Ok(values) => values,
                 Err(why) => {
-                    input.fields.reject_value(why)?;
+                    input.fields.note_flaw(why);
                     continue;
                 }
             };
@@ -436,7 +386,7 @@ impl Contributor {
                     sum = sum.plus(addend);
                     count += 1;
                 }
-                Err(why) => input.fields.reject_value(why)?,
+                Err(why) => input.fields.note_flaw(why),
             }
         }
         Ok((sum, count))
@@ -445,11 +395,8 @@ impl Contributor {
     /// The number in the text of a field. `None` for null.
     fn addend(&self, raw: &str, path: &str) -> Result<Option<Decimal>> {
         let not_a_number = || format!("the field {path} is not a number");
-        // The first edition refuses a number that later editions round. Its views must keep their rows.
         let addend = match scalar_of(raw) {
             Some(Scalar::Nothing) => return Ok(None),
-            Some(Scalar::Number(text)) if self.edition.is_first() => Decimal::parse(text)
-                .ok_or_else(|| format!("the field {path} is too large to be added up, or has too many decimals"))?,
             Some(Scalar::Number(text)) => {
                 Decimal::nearest(text).ok_or_else(|| format!("the field {path} is too large to be added up"))?
             }
@@ -460,25 +407,6 @@ impl Contributor {
         };
         Ok(Some(addend))
     }
-}
-
-/// The elements that pass a `where` of an edition before the sixth.
-fn passing_elements<'a>(filter: Option<&Filter>, input: &SourceRow<'a>) -> Result<Vec<Element<'a>>> {
-    let mut condition = match filter {
-        Some(filter) if filter.uses_item() => filter.run_on(input.key, input.document)?,
-        Some(filter) if !filter.passes_parsed(input.key, input.document, input.fields.document())? => {
-            return Ok(Vec::new());
-        }
-        _ => return input.fields.elements(),
-    };
-
-    let mut passing = Vec::new();
-    for element in input.fields.elements()? {
-        if condition.passes(element.raw)? {
-            passing.push(element);
-        }
-    }
-    Ok(passing)
 }
 
 /// The text of the value in `partition_by` that has this name and path. A row cannot do without it.
@@ -566,9 +494,9 @@ fn extreme<'a>(
 }
 
 /// For each aggregate: if it is a minimum or maximum, the position of an earlier one that has the same members.
-pub(crate) fn shared_members(definition: &Definition, edition: Edition) -> types::Result<Vec<Option<u8>>> {
+pub(crate) fn shared_members(definition: &Definition) -> types::Result<Vec<Option<u8>>> {
     // A document with a list offers another element for the minimum than for the maximum.
-    let may_share = edition.shares_members() && definition.sources.iter().all(|source| source.for_each.is_none());
+    let may_share = definition.sources.iter().all(|source| source.for_each.is_none());
     let aggregates = definition.measures()?;
     let field_at = |place: usize| match &aggregates[place].1 {
         Measure::Function(Function::Min(path) | Function::Max(path)) if may_share => Some(path),

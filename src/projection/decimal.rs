@@ -15,8 +15,6 @@ use std::fmt;
 pub const DIGITS: usize = 18;
 /// Maximum number of digits before the point in a number that is added to a total.
 pub const WHOLE_DIGITS_MAX: usize = 26;
-/// [`WHOLE_DIGITS_MAX`] in the first edition of views. It allows every 64-bit integer.
-const WHOLE_DIGITS_MAX_AT_FIRST: usize = 20;
 /// Maximum number of digits before the point in a total.
 const TOTAL_DIGITS_MAX: usize = 38;
 /// Ten to the power of [`DIGITS`].
@@ -48,20 +46,11 @@ impl Decimal {
         Some(if number.negative { magnitude.negated() } else { magnitude })
     }
 
-    /// Parses a number as the first edition of views does: the result is `None` also if the number would have to be
-    /// rounded.
-    pub fn parse(text: &str) -> Option<Decimal> {
-        Decimal::from_digits(&Digits::parse(text)?, WHOLE_DIGITS_MAX_AT_FIRST)
-    }
-
     /// Parses a total. It can be larger than a single number.
     pub fn parse_total(text: &str) -> Option<Decimal> {
-        Decimal::from_digits(&Digits::parse(text)?, TOTAL_DIGITS_MAX)
-    }
-
-    fn from_digits(number: &Digits, whole_digits_max: usize) -> Option<Decimal> {
+        let number = Digits::parse(text)?;
         let fraction = i64::try_from(number.digits.len()).ok()? - number.point;
-        if number.point > whole_digits_max as i64 || fraction > DIGITS as i64 {
+        if number.point > TOTAL_DIGITS_MAX as i64 || fraction > DIGITS as i64 {
             return None;
         }
         let magnitude = number.magnitude();
@@ -239,17 +228,17 @@ mod tests {
             ("99999999999999999999.999999999999999999", "99999999999999999999.999999999999999999"),
             ("-99999999999999999999.999999999999999999", "-99999999999999999999.999999999999999999"),
         ] {
-            let number = Decimal::parse(text).unwrap_or_else(|| panic!("{text}"));
+            let number = Decimal::parse_total(text).unwrap_or_else(|| panic!("{text}"));
             assert_eq!(number.to_string(), shown, "{text}");
             assert_eq!(Decimal::from_bytes(number.to_bytes()), Some(number), "{text}");
         }
         for text in ["", "-", "x", "1.2.3", "1e", "1e+", "1e1.5", "1e+-2", "NaN", "\"5\"", "true", "+1"] {
             assert_eq!(Digits::parse(text), None, "{text}");
         }
-        for text in ["100000000000000000000", "0.0000000000000000001", "1e400", "1e-400"] {
-            assert_eq!(Decimal::parse(text), None, "{text}");
+        for text in ["1e38", "0.0000000000000000001", "1e400", "1e-400"] {
+            assert_eq!(Decimal::parse_total(text), None, "{text}");
         }
-        let tenth = Decimal::parse("0.1").expect("a number");
+        let tenth = Decimal::parse_total("0.1").expect("a number");
         let total = (0..30).fold(Decimal::default(), |total, _| total.plus(tenth));
         assert_eq!(total.to_string(), "3");
         assert_eq!(total.plus(total.negated()), Decimal::default());
@@ -292,11 +281,11 @@ mod tests {
 
     #[test]
     fn totals_may_exceed_the_limit_of_single_numbers() {
-        let largest = Decimal::parse("99999999999999999999.999999999999999999").expect("a number");
+        let largest = Decimal::parse_total("99999999999999999999.999999999999999999").expect("a number");
         let total = (0..1_000_000).fold(Decimal::default(), |total, _| total.plus(largest));
         assert_eq!(total.to_string(), "99999999999999999999999999.999999999999");
         assert_eq!(Decimal::parse_total(&total.to_string()), Some(total));
-        assert_eq!(Decimal::parse(&total.to_string()), None);
+        assert_eq!(Decimal::nearest(&total.plus(total).to_string()), None);
     }
 
     proptest! {
@@ -308,7 +297,7 @@ mod tests {
             let (kept, rest) = (units / scale, units % scale);
             let nearest = kept + if i128::from(rest).abs() * 2 >= i128::from(scale) { rest.signum() } else { 0 };
             let written = Decimal::nearest(&format!("{units}e-{}", DIGITS as u32 + truncated));
-            prop_assert_eq!(written, Decimal::parse(&format!("{nearest}e-{DIGITS}")));
+            prop_assert_eq!(written, Decimal::parse_total(&format!("{nearest}e-{DIGITS}")));
         }
 
         /// Adds integers that are written with a decimal point before their last `places` digits, and compares the
@@ -321,7 +310,7 @@ mod tests {
                 format!("{sign}{}.{:0width$}", units / scale, units % scale, width = places.max(1) as usize)
             };
             let sum = numbers.iter().fold(Decimal::default(), |sum, &number| {
-                sum.plus(Decimal::parse(&write(number.into())).expect("it fits"))
+                sum.plus(Decimal::parse_total(&write(number.into())).expect("it fits"))
             });
             let expected: i128 = numbers.iter().map(|&number| i128::from(number)).sum();
             prop_assert_eq!(Decimal::parse_total(&write(expected)), Some(sum));

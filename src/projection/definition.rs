@@ -5,12 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use trivet_base::types::{Edition, Error, Level, Result};
+use trivet_base::types::{Edition, Error, Result};
 
 use super::aggregates::Measure;
 pub use super::aggregates::{Aggregate, Function};
 use super::excerpt::{clipped, place, shortened};
-use super::filter::{self, ExpressionUsage, Filter};
 pub use super::paths::PATH_BYTES_MAX;
 use super::paths::{OrderBy, one_or_more};
 use super::related::{RELATED_MAX, Related};
@@ -93,7 +92,7 @@ impl Definition {
     /// Parses and checks a definition, TOML or JSON. `INVALID_REQUEST` says what is wrong with it.
     pub fn parse(text: &str) -> Result<Definition> {
         let definition = Definition::parse_without_expressions(text)?;
-        definition.compile_expressions()?;
+        definition.compile_expressions(Edition::Sixth)?;
         Ok(definition)
     }
 
@@ -129,64 +128,6 @@ impl Definition {
         definition.whole_transactions |= definition.has_steps() || definition.has_fetches();
         definition.check()?;
         Ok(definition)
-    }
-
-    /// Refuses functions in expressions that do not exist in this edition: no document that needs them could belong to the
-    /// view. Existing views with such functions are still maintained.
-    pub fn check_functions(&self, edition: Edition) -> Result<()> {
-        if edition.has_sql_nulls() {
-            return self.check_expressions(edition);
-        }
-        self.expressions().try_for_each(|(text, usage)| {
-            Filter::check_syntax(text, &usage)?;
-            filter::check_functions(text, &usage, edition).map_err(|error| usage.locate(error))
-        })
-    }
-
-    /// Refuses invalid or oversized patterns in expressions, and other literals that fail for every document. Existing
-    /// views with such literals are still maintained.
-    pub fn check_literals(&self, edition: Edition) -> Result<()> {
-        if edition.has_sql_nulls() {
-            return self.check_expressions(edition);
-        }
-        self.expressions()
-            .try_for_each(|(text, usage)| filter::check_literals(text, edition).map_err(|error| usage.locate(error)))
-    }
-
-    fn expressions(&self) -> impl Iterator<Item = (&str, ExpressionUsage)> {
-        let conditions = self.related().joins.into_iter().filter_map(|join| join.filter.as_deref());
-        self.sources
-            .iter()
-            .flat_map(Source::expressions)
-            .chain(conditions.map(|text| (text, ExpressionUsage::default())))
-    }
-
-    /// Checks that all nodes of a cluster at this feature level can maintain the view.
-    pub fn check_level(&self, level: Level) -> Result<()> {
-        let any = |has: fn(&Source) -> bool| self.sources.iter().any(has);
-        if let Some(feature) = self.combined_steps() {
-            return level.require(Level::VIEW_NULLS, feature);
-        }
-        if self.whole_transactions || self.labels().is_empty() {
-            let feature = "views with join, fetch, group_by, count_distinct, whole_transactions or partition_by = []";
-            return level.require(Level::VIEW_CUTS, feature);
-        }
-        if any(|source| !source.fields.is_empty()) || !self.time_zones.is_empty() {
-            return level.require(Level::COMPUTED_FIELDS, "views with fields or the name of a time zone");
-        }
-
-        let feature = if any(|source| source.for_each.is_some()) {
-            "views with for_each"
-        } else if any(|source| source.counter) {
-            "views of counters"
-        } else if any(|source| !source.partition_values.is_empty()) {
-            "views with several values or an expression in partition_by"
-        } else if self.functions()?.iter().any(|aggregate| matches!(aggregate.function, Function::Avg(_))) {
-            "views with avg"
-        } else {
-            return Ok(());
-        };
-        level.require(Level::TRANSACTIONS, feature)
     }
 
     /// The canonical form, which the catalog stores: JSON on one line.

@@ -16,7 +16,6 @@ const FIELDS_USUAL: usize = 16;
 pub struct Document<'a> {
     /// The fields in the order of the text. A view reads few of them, so searching costs less than hashing all names.
     fields: Vec<(Text<'a>, &'a str)>,
-    compact_text: Option<&'a str>,
 }
 
 /// A JSON string, such as the name of a field. It is copied only if it contains an escape sequence.
@@ -44,7 +43,7 @@ impl<'de> Visitor<'de> for DocumentVisitor {
         while let Some((name, value)) = map.next_entry::<Text<'de>, &'de RawValue>()? {
             fields.push((name, value.get()));
         }
-        Ok(Document { fields, compact_text: None })
+        Ok(Document { fields })
     }
 }
 
@@ -79,12 +78,7 @@ impl<'a> Document<'a> {
             fields.push((Text(Cow::Borrowed(name)), json.since(start)?));
             Some(())
         })?;
-        json.rest().is_empty().then_some(Document { fields, compact_text: Some(text) })
-    }
-
-    /// The whole text, if [`CompactJson`] has accepted it.
-    pub fn compact_text(&self) -> Option<&'a str> {
-        self.compact_text
+        json.rest().is_empty().then_some(Document { fields })
     }
 
     /// The text of a field's value. If several fields have this name, the last one counts.
@@ -246,7 +240,7 @@ mod tests {
     #[test]
     fn every_small_edit_of_a_compact_document_is_read_as_the_full_parser_reads_it() {
         const TEXT: &str = r#"{"a":"x y","":-0.50,"b":[10,{"c":null},[],{}],"a":true}"#;
-        assert_eq!(Document::parse(TEXT.as_bytes()).expect("a document").compact_text(), Some(TEXT));
+        assert!(Document::parse_compact(TEXT).is_some());
 
         let entries = |document: Document<'_>| format!("{:?}", document.entries().collect::<Vec<_>>());
         for at in 0..=TEXT.len() {

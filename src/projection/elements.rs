@@ -81,10 +81,7 @@ pub struct DocumentFields<'a> {
     pub computed: &'a [ComputedValues<'a>],
     /// The names of the joins that have a match for each element.
     pub element_joins: &'a [String],
-    /// Whether a value that cannot be used counts as null, as it does from the sixth edition on. Otherwise it makes the
-    /// document bad.
-    pub is_lenient: bool,
-    /// Why the first such value could not be used.
+    /// Why the first value that counts as null could not be used.
     flaw: RefCell<Option<String>>,
 }
 
@@ -104,7 +101,6 @@ impl<'a> DocumentFields<'a> {
             produced: Cell::new(0),
             computed: &[],
             element_joins: &[],
-            is_lenient: false,
             flaw: RefCell::default(),
         }
     }
@@ -124,15 +120,6 @@ impl<'a> DocumentFields<'a> {
         self.flaw.borrow_mut().get_or_insert(why);
     }
 
-    /// Reports a value that cannot be used. Fails unless it counts as null.
-    pub fn reject_value(&self, why: String) -> Result<(), String> {
-        if !self.is_lenient {
-            return Err(why);
-        }
-        self.note_flaw(why);
-        Ok(())
-    }
-
     /// The document, without computed fields.
     pub fn document(&self) -> &Document<'a> {
         &self.document
@@ -142,11 +129,11 @@ impl<'a> DocumentFields<'a> {
         self.computed.iter().find(|values| values.name == path)
     }
 
-    /// The elements; an error if the document has no such list, or if it is too long.
+    /// The elements. A missing list has none. An error if the field is no list, or if the list is too long.
     pub fn elements(&self) -> Result<Vec<Element<'a>>, String> {
         let Some(path) = self.list else { return Ok(vec![Element::default()]) };
         let list = self.document.raw(path);
-        if self.is_lenient && list.is_none_or(|list| list == "null") {
+        if list.is_none_or(|list| list == "null") {
             return Ok(Vec::new());
         }
         let list = list.filter(|raw| raw.starts_with('['));
@@ -204,14 +191,14 @@ impl<'a> DocumentFields<'a> {
         }
     }
 
-    /// The texts of the values that an aggregate reads at a path. From the sixth edition on, a list on the path gives
-    /// the values of all its elements.
+    /// The texts of the values that an aggregate reads at a path. A list on the path gives the values of all its
+    /// elements.
     pub fn values(&self, path: &'a str, element: &Element<'a>) -> impl Iterator<Item = &'a str> + use<'a> {
         let raw = self.raw(path, element);
         let mut listed = Vec::new();
-        let single = raw.filter(|raw| !self.is_lenient || !raw.starts_with('['));
+        let single = raw.filter(|raw| !raw.starts_with('['));
 
-        if single.is_none() && self.is_lenient {
+        if single.is_none() {
             // The longest beginning of the path that exists may be a list.
             let splits = path.rmatch_indices('.').map(|(dot, _)| (&path[..dot], &path[dot + 1..]));
             let found = splits.filter_map(|(outer, rest)| Some((self.raw(outer, element)?, rest)));
@@ -227,7 +214,7 @@ impl<'a> DocumentFields<'a> {
         self.computed_at(path).is_some()
     }
 
-    /// The scalar at a path. A list or an object is [rejected](Self::reject_value). Its text counts as produced.
+    /// The scalar at a path. A list or an object counts as null, and is noted as a flaw. The text counts as produced.
     pub fn scalar(&self, path: &'a str, element: &Element<'a>) -> Result<Scalar<'a>, String> {
         self.raw(path, element).map_or(Ok(Scalar::Nothing), |raw| self.scalar_in(raw, path))
     }
@@ -235,7 +222,7 @@ impl<'a> DocumentFields<'a> {
     /// Like [`Self::scalar`], for the text that was found at the path.
     pub fn scalar_in(&self, raw: &'a str, path: &str) -> Result<Scalar<'a>, String> {
         let Some(scalar) = scalar_of(raw) else {
-            self.reject_value(format!("the field {path} is neither a text nor a number nor true or false"))?;
+            self.note_flaw(format!("the field {path} is neither a text nor a number nor true or false"));
             return Ok(Scalar::Nothing);
         };
         self.produce(raw.len())?;
@@ -252,10 +239,10 @@ impl<'a> DocumentFields<'a> {
         object_of(fields.iter().map(|(path, raw)| (*path, &**raw)))
     }
 
-    /// If `path` leads into another list, from the sixth edition on: the path of that list, and its elements with only
-    /// the fields that are among the `paths`.
+    /// If `path` leads into another list: the path of that list, and its elements with only the fields
+    /// that are among the `paths`.
     fn list_including(&self, path: &'a str, paths: &[String], element: &Element<'a>) -> Option<(&'a str, String)> {
-        let outer = path.match_indices('.').map(|(dot, _)| &path[..dot]).filter(|_| self.is_lenient);
+        let outer = path.match_indices('.').map(|(dot, _)| &path[..dot]);
         let (list, elements) = outer.filter_map(|list| Some((list, elements_of(self.raw(list, element)?)?))).next()?;
 
         let shorten = |raw: &str| {

@@ -10,8 +10,9 @@ use super::definition::{Definition, Kind};
 use super::document::{Document, elements_of, object_of, scalar_of};
 use super::elements::{path_inside, read_counter};
 use super::order::{key_text, without_zero_fraction};
-use super::related::{Fetch, Join, check_path_in_joins};
+use super::related::{Fetch, Join};
 use super::source::{Source, last_step};
+use super::validation::check_edition;
 
 /// A page takes no further row once it has this many fetched keys.
 const PAGE_KEYS_MAX: usize = 1_000;
@@ -25,8 +26,6 @@ pub struct Fetcher {
     /// The shape of the rows: one for each source of a re-keyed view, and otherwise one.
     shapes: Vec<FetchShape>,
     tables: Vec<String>,
-    /// Whether keys can lead through lists, and whether counters can be fetched.
-    combines_steps: bool,
 }
 
 struct CompiledFetch {
@@ -52,9 +51,9 @@ struct FetchShape {
 impl Fetcher {
     /// Compiles the fetches of a definition. Refuses a key with a field that the rows lack.
     pub fn compile(definition: &Definition, edition: Edition) -> Result<Fetcher> {
+        check_edition(edition)?;
         let tables = definition.source_tables().into_iter().map(str::to_owned).collect();
-        let mut fetcher =
-            Fetcher { fetches: Vec::new(), shapes: Vec::new(), tables, combines_steps: edition.combines_steps() };
+        let mut fetcher = Fetcher { fetches: Vec::new(), shapes: Vec::new(), tables };
 
         let mut shapes = Vec::new();
         for source in &definition.sources {
@@ -66,23 +65,10 @@ impl Fetcher {
                 (_, None) => vec![""],
             };
 
-            let has_whole_list = definition.kind != Kind::Aggregate && (source.distinct || source.include.is_none());
-            for (name, fetch) in source.fetches.iter().filter(|_| !fetcher.combines_steps) {
-                let list = source.for_each.as_deref().filter(|_| has_whole_list);
-                for field in fetch.template()?.fields() {
-                    if list.is_some_and(|list| path_inside(list, field).is_some()) {
-                        return Err(Error::invalid(format!(
-                            "the key of fetch.{name} needs one element in each row: name {field} in include, without distinct"
-                        )));
-                    }
-                    check_path_in_joins(field, &source.joins, source.for_each.as_deref())?;
-                }
-            }
-
             let is_stored = |path: &str| shown != [""] || !source.fields.contains_key(path);
             let is_shown = |path: &str| is_stored(path) && (shown == [""] || includes(&shown, path));
             let mut fetches = source.fetches.clone();
-            if definition.kind == Kind::Aggregate && fetcher.combines_steps {
+            if definition.kind == Kind::Aggregate {
                 fetches.iter_mut().for_each(|(_, fetch)| use_row_names(fetch, source, &shown));
             }
             let mut shape = fetcher.shape(&source.joins, &fetches, &is_shown)?;
@@ -258,7 +244,7 @@ impl FetchPage<'_> {
     /// Adds the value of one of the last [keys](Self::next_keys). A value that is no document counts as missing.
     pub fn add(&mut self, key: &[u8], value: Option<&Bytes>) {
         let fetch = &self.fetcher.fetches[self.begun - 1];
-        let value = value.map(|value| read_counter(value, self.fetcher.combines_steps));
+        let value = value.map(|value| read_counter(value, true));
         let Some(document) = value.as_deref().and_then(|value| Document::parse(value).ok()) else { return };
         let included = object_of(fetch.include.iter().filter_map(|path| Some((path.as_str(), document.raw(path)?))));
 
@@ -375,8 +361,7 @@ impl FetchPage<'_> {
             FetchGap { place, fetch: number, rows }
         };
 
-        let list =
-            fetch.inside.as_deref().or_else(|| fetch.list_in_key(document).filter(|_| self.fetcher.combines_steps));
+        let list = fetch.inside.as_deref().or_else(|| fetch.list_in_key(document));
         let Some(list) = list else {
             let row = self.note_key(number, |path| document.raw(path));
             return gaps.push(gap_in(object, document, GapRows::One(row)));

@@ -7,12 +7,12 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
-use trivet_base::types::{Edition, Error, Result};
+use trivet_base::types::{Error, Result};
 
 use super::aggregates::{Measure, NAMES, argument_length, compares_values, is_formula};
 use super::definition::{AGGREGATES_MAX, Definition, Kind};
 use super::excerpt::shortened;
-use super::filter::{calculation_with_names, token_length};
+use super::expression::{calculation_with_names, token_length};
 use super::source::{PartitionValue, Source};
 
 /// The aggregates of a definition, divided into functions and formulas.
@@ -30,14 +30,14 @@ impl Definition {
         texts.filter(|(_, text)| is_formula(text))
     }
 
-    /// Whether an aggregate is computed from others. Before the sixth edition, it names a field.
+    /// Whether an aggregate is computed from others.
     pub(crate) fn has_formulas(&self) -> bool {
         self.formulas().next().is_some()
     }
 
     /// The definition of the view's groups, whose aggregates are all single functions.
-    pub(crate) fn without_formulas(&self, edition: Edition) -> Result<Cow<'_, Definition>> {
-        if !edition.combines_steps() || !self.has_formulas() {
+    pub(crate) fn without_formulas(&self) -> Result<Cow<'_, Definition>> {
+        if !self.has_formulas() {
             return Ok(Cow::Borrowed(self));
         }
         Ok(Cow::Owned(Definition { aggregates: self.split_aggregates()?.functions, ..self.clone() }))
@@ -45,9 +45,9 @@ impl Definition {
 
     /// The view whose documents are the rows of the groups, if these need sorting or have formulas. It has the visible
     /// rows.
-    pub(crate) fn after_groups(&self, edition: Edition) -> Result<Option<Definition>> {
+    pub(crate) fn after_groups(&self) -> Result<Option<Definition>> {
         let sorted = self.sorted_groups();
-        if !edition.combines_steps() || !self.has_formulas() {
+        if !self.has_formulas() {
             return Ok(sorted);
         }
 

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use trivet_base::types::Edition;
+
 use super::definition::{Definition, Kind};
 use super::elements::path_inside;
 use super::related::{Join, KEY_FIELD, our_fields};
@@ -92,7 +94,8 @@ fn add_join_paths(joins: &[(String, Join)], outer: &str, paths: &mut BTreeSet<St
 
     for (name, join) in joins {
         let outer = format!("{outer}{name}.");
-        let condition = join.filter.as_deref().and_then(|text| SourceExpressions::of_condition(text).ok());
+        let condition =
+            join.filter.as_deref().and_then(|text| SourceExpressions::of_condition(text, Edition::Sixth).ok());
         let read = condition.iter().flat_map(SourceExpressions::iter).flat_map(|it| it.read_paths(None, &[]));
 
         // Only the paths into inner joins matter. A join does not use its own field.

@@ -18,7 +18,6 @@ use trivet_base::types::{Edition, percent_encoded};
 use super::contribution::{Contribution, Findings, order_of};
 use super::document::{Document, marked_bad, object_of, push_text, without_mark};
 use super::elements::{DocumentFields, WHOLE_DOCUMENT, read_counter};
-use super::filter::Filter;
 use super::join_values::{JoinValueReader, MatchCopy, PairTexts};
 use super::key::{self, VIEW_KEY_BYTES_MAX};
 use super::order::sort_value;
@@ -57,12 +56,6 @@ pub(crate) enum SideRole {
     Totals,
 }
 
-/// The `where` of a join.
-pub(crate) enum JoinCondition {
-    UpToFifth(Box<Filter>),
-    FromSixth(Box<SourceExpressions>),
-}
-
 /// Turns the documents of one input of a join into the rows at the top of this file.
 pub(crate) struct JoinSide {
     pub join: Join,
@@ -75,7 +68,8 @@ pub(crate) struct JoinSide {
     pub tag_prefix: String,
     /// The outermost fields that later steps read; `None` means all.
     pub kept: Option<BTreeSet<String>>,
-    pub condition: Option<JoinCondition>,
+    /// The `where` of the join.
+    pub condition: Option<SourceExpressions>,
     pub edition: Edition,
 }
 
@@ -186,13 +180,11 @@ impl JoinSide {
 
     /// The encoded `order_by` values and the fields of a match. `None` if `where` excludes it.
     fn as_match(&self, input: &SideDocument<'_>, findings: &mut Findings) -> Result<Option<(String, Vec<u8>)>> {
-        let mut fields = DocumentFields::of(input.document.clone(), None);
-        fields.is_lenient = self.edition.has_sql_nulls();
+        let fields = DocumentFields::of(input.document.clone(), None);
 
         let passes = match &self.condition {
             None => true,
-            Some(JoinCondition::UpToFifth(filter)) => filter.passes(input.key, input.value)?,
-            Some(JoinCondition::FromSixth(condition)) => {
+            Some(condition) => {
                 let warnings = findings.warnings.as_mut();
                 let run = DocumentRun { key: input.key, fields: &fields, zones: &self.values.zones, warnings };
                 let passes = condition.evaluate(run).map(|document| !document.elements.is_empty());

@@ -36,8 +36,6 @@ pub struct JoinValueReader {
     /// The computed fields that `on` names.
     pub computed: SourceExpressions,
     pub zones: Arc<TimeZones>,
-    /// Whether a list or an object matches nothing, instead of making its document bad.
-    pub is_lenient: bool,
 }
 
 impl JoinValueReader {
@@ -51,7 +49,6 @@ impl JoinValueReader {
     ) -> Result<Vec<PairTexts>, String> {
         let mut fields = DocumentFields::of(document.clone(), self.list.as_deref());
         fields.element_joins = &self.element_joins;
-        fields.is_lenient = self.is_lenient;
         if let Some(list) = self.list.as_ref().filter(|_| fields.elements().is_err()) {
             return Err(format!("join.{} needs a list of at most {ELEMENTS_MAX} elements in {list}", self.name));
         }
@@ -74,14 +71,13 @@ impl JoinValueReader {
         document: &Document<'_>,
         flaw: &mut Option<String>,
     ) -> Vec<MatchCopy> {
-        let mut paths = self.on.iter().map(|(theirs, _)| theirs).filter(|_| self.is_lenient);
+        let mut paths = self.on.iter().map(|(theirs, _)| theirs);
         let Some((path, list)) = paths.find_map(|path| document.first_list(path)) else {
             let texts = self.read(key, document, flaw).unwrap_or_default().pop().flatten();
             return Vec::from_iter(texts.map(|texts| MatchCopy { texts, shortened: None }));
         };
 
-        let mut fields = DocumentFields::of(document.clone(), Some(path));
-        fields.is_lenient = true;
+        let fields = DocumentFields::of(document.clone(), Some(path));
         let mut by_value: BTreeMap<Vec<String>, Vec<&str>> = BTreeMap::new();
         let elements = fields.elements();
         for element in elements.iter().flatten() {
@@ -113,7 +109,7 @@ impl JoinValueReader {
         for pair in &self.on {
             let path = if self.is_theirs { &pair.0 } else { &pair.1 };
             let is_list = || fields.raw(path, element).is_none_or(|raw| raw.starts_with('['));
-            if self.is_lenient && path != KEY_FIELD && is_list() && fields.values(path, element).next().is_some() {
+            if path != KEY_FIELD && is_list() && fields.values(path, element).next().is_some() {
                 fields.note_flaw(format!(
                     "join.{} reads {path}, which has a value for each element of a list: add for_each, or name the \
                      join \"LIST.NAME\"",

@@ -13,7 +13,8 @@
 //! Joins, groups, distinct counts and `formulas` need several projectors (`steps`), and `fetch` adds fields when a row
 //! is read. Each projector counts its bad documents in a hidden group ([`Omissions`]).
 //!
-//! Releases differ in how they read documents. The view's edition (`types::Edition`) says which rules apply.
+//! A view's `types::Edition` says whether it gives the results of SQL or those of the previous release. The definition
+//! of an even older view is still parsed, and its stored effects still apply, but compiling it fails.
 //!
 //! Guarantee: a view is byte for byte what [`Recompute`] makes of the current sources. It does not matter how the
 //! sources came to this state, or how their changes were batched and folded ([`coalesce`]). Everything is
@@ -29,10 +30,8 @@
 mod aggregates;
 mod apply;
 mod average;
-pub mod basic;
 mod census;
 mod checksum;
-mod computed;
 mod contribution;
 mod decimal;
 mod definition;
@@ -44,7 +43,6 @@ mod exact_number;
 mod excerpt;
 mod expression;
 mod fetch;
-mod filter;
 mod formulas;
 mod groups;
 mod join_advice;

@@ -15,6 +15,7 @@ use super::key::VIEW_KEY_BYTES_MAX;
 use super::order::{ordering, sort_value, write_json};
 use super::source::OrderBy;
 use super::spelling::{SPELLING_START, Spelling};
+use super::validation::check_edition;
 
 /// Sorts after every byte that can follow a tag or an encoded value in a visible key.
 const PAST: &str = "~";
@@ -92,6 +93,7 @@ impl KeyFormat {
     ///
     /// Errors: `INVALID_REQUEST` if the keys of the view cannot answer the lookup.
     pub fn range(&self, name: &str, lookup: &Lookup) -> Result<(Bytes, Bytes)> {
+        check_edition(self.edition)?;
         if self.labels.is_empty() && !lookup.partition.is_empty() {
             return Err(Error::invalid(format!("{name} has only one partition: look it up without a value")));
         }
@@ -397,7 +399,7 @@ mod tests {
         #[test]
         fn a_lookup_finds_what_filtering_and_sorting_the_documents_finds(
             descending in any::<[bool; 3]>(),
-            edition in select(vec![Edition::First, Edition::Second, Edition::NEWEST]),
+            edition in select(vec![Edition::Sixth, Edition::NEWEST]),
             rows in vec((select(vec!["u", "u v"]), [scalar(), scalar(), scalar()]), 1..60),
             equal in 0..3_usize,
             lower in prop::option::of((scalar(), any::<bool>())),

@@ -23,10 +23,10 @@ const HEX_DIGITS: &[u8; 16] = b"0123456789abcdef";
 /// Maximum number of zeros between the digits of a decoded number and its point.
 const ZEROS_MAX: usize = 20;
 
-/// The value by which a scalar sorts in this edition. It differs from the scalar only for a time.
-pub fn sort_value<'a>(scalar: &Scalar<'a>, edition: Edition) -> Scalar<'a> {
+/// The value by which a scalar sorts. It differs from the scalar only for a time.
+pub fn sort_value<'a>(scalar: &Scalar<'a>, _edition: Edition) -> Scalar<'a> {
     let sorted = match scalar {
-        Scalar::Text(text) if edition.reads_time_texts() => sort_text(text),
+        Scalar::Text(text) => sort_text(text),
         _ => None,
     };
     sorted.map_or_else(|| scalar.clone(), |text| Scalar::Text(text.into()))

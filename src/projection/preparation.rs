@@ -7,8 +7,7 @@ use trivet_base::types::{self, Edition, Error};
 
 use super::definition::{DEFINITION_BYTES_MAX, Definition};
 use super::excerpt::shortened;
-use super::expression::{Expression, ExpressionNames};
-use super::filter::{ExpressionPlace, Filter, is_calculation};
+use super::expression::{Expression, ExpressionNames, is_calculation};
 use super::source::Source;
 use super::source_expressions::{SourceExpressions, compile_calculation};
 use super::time_zone::{TimeZones, ZoneOffsets};
@@ -20,8 +19,8 @@ impl Definition {
     /// The definition that the catalog stores for a new view of this edition.
     #[doc(hidden)]
     pub fn for_edition(mut self, edition: Edition) -> types::Result<Definition> {
-        // An older edition reads a formula as the name of a field, so parsing cannot know that the view has steps.
-        self.whole_transactions |= edition.combines_steps() && self.has_formulas();
+        // Parsing takes some formulas for the names of fields (see `Measure`), and then misses their steps.
+        self.whole_transactions |= self.has_formulas();
         self.check_cuts()?;
         self.with_time_zones(edition)
     }
@@ -67,28 +66,17 @@ impl Definition {
     }
 
     fn zone_names(&self, edition: Edition) -> types::Result<BTreeSet<String>> {
-        let mut names = BTreeSet::new();
-        if edition.has_sql_nulls() {
-            let expressions = self.all_expressions(edition)?;
-            names.extend(expressions.iter().flat_map(Expression::zone_names).map(str::to_owned));
-            return Ok(names);
-        }
-
-        for (text, usage) in self.sources.iter().flat_map(|source| self.expressions_of(source, edition)) {
-            if usage.place != ExpressionPlace::Where {
-                names.extend(Filter::zone_names(&text).map_err(|error| usage.locate(error))?);
-            }
-        }
-        Ok(names)
+        let expressions = self.all_expressions(edition)?;
+        Ok(expressions.iter().flat_map(Expression::zone_names).map(str::to_owned).collect())
     }
 
-    /// Compiles the expressions of all sources and joins by the rules of the sixth edition.
-    pub(crate) fn compile_expressions(&self) -> types::Result<Vec<Expression>> {
-        let of_sources = self.sources.iter().map(|source| SourceExpressions::compile(self, source));
+    /// Compiles the expressions of all sources and joins.
+    pub(crate) fn compile_expressions(&self, edition: Edition) -> types::Result<Vec<Expression>> {
+        let of_sources = self.sources.iter().map(|source| SourceExpressions::compile(self, source, edition));
         let conditions = self.related().joins.into_iter().filter_map(|join| join.filter.as_deref());
 
         let mut all = Vec::new();
-        for expressions in of_sources.chain(conditions.map(SourceExpressions::of_condition)) {
+        for expressions in of_sources.chain(conditions.map(|text| SourceExpressions::of_condition(text, edition))) {
             all.extend(expressions?.iter().cloned());
         }
         Ok(all)
@@ -96,26 +84,27 @@ impl Definition {
 
     /// Like [`Self::compile_expressions`], with the formulas and the calculations inside them.
     pub(crate) fn all_expressions(&self, edition: Edition) -> types::Result<Vec<Expression>> {
-        let mut all = self.without_formulas(edition)?.compile_expressions()?;
-        if let Some(visible) = self.after_groups(edition)? {
-            all.extend(visible.compile_expressions()?);
+        let mut all = self.without_formulas()?.compile_expressions(edition)?;
+        if let Some(visible) = self.after_groups()? {
+            all.extend(visible.compile_expressions(edition)?);
         }
         Ok(all)
     }
 
-    /// Refuses the first part of an expression that fails for every document.
-    pub(crate) fn check_expressions(&self, edition: Edition) -> types::Result<()> {
+    /// Refuses the first part of an expression that fails for every document, such as an unknown function or an
+    /// invalid pattern.
+    pub fn check_expressions(&self, edition: Edition) -> types::Result<()> {
         if let Some(mistake) = self.all_expressions(edition)?.into_iter().find_map(|expression| expression.mistake) {
             return Err(mistake);
         }
 
         // Other invalid calculations can be the names of fields, such as `weight(kg)`, and get a warning.
-        let grouped = self.without_formulas(edition)?;
+        let grouped = self.without_formulas()?;
         let calculations = grouped.aggregated_paths().into_iter().filter(|argument| is_surely_calculation(argument));
         calculations.filter_map(|argument| grouped.mistake_in_calculation(&argument)).next().map_or(Ok(()), Err)
     }
 
-    /// Why the argument of an aggregate is no valid calculation in the sixth edition.
+    /// Why the argument of an aggregate is no valid calculation.
     pub(crate) fn mistake_in_calculation(&self, argument: &str) -> Option<Error> {
         let mistake_in = |source: &Source| {
             let computed: Vec<String> = source.fields.keys().cloned().collect();

@@ -29,7 +29,7 @@ pub struct Projector {
     parts: Vec<String>,
     /// The name of the field that holds the tag, or its first value, in the rows of groups.
     label: String,
-    /// The tag of the group that counts its omissions, from the sixth edition on.
+    /// The tag of the group that counts its omissions, unless another step counts them.
     omissions_tag: Option<Bytes>,
 }
 
@@ -79,7 +79,7 @@ impl Projector {
         let sources = sources.collect::<Result<Vec<_>>>()?;
 
         let counts_distinct = definition.counts_distinct();
-        let measures = definition.measures()?.into_iter().zip(shared_members(definition, edition)?);
+        let measures = definition.measures()?.into_iter().zip(shared_members(definition)?);
         let values = measures.map(|((name, measure), shares_with)| {
             let what = match measure {
                 Measure::Function(Function::Count) if !counts_distinct => FunctionKind::Count,
@@ -110,10 +110,10 @@ impl Projector {
         })
     }
 
-    /// Makes the projector count its omissions, as the step of this number in a view of this edition.
-    pub(crate) fn for_step(self, step: usize, edition: Edition) -> Projector {
+    /// Makes the projector count its omissions, as the step of this number.
+    pub(crate) fn for_step(self, step: usize) -> Projector {
         // The step of the groups counts the documents whose values are collected.
-        let counts = edition.counts_omissions() && !matches!(self.sources, ProjectorSources::DistinctValues(_));
+        let counts = !matches!(self.sources, ProjectorSources::DistinctValues(_));
         Projector { omissions_tag: counts.then(|| omissions::tag_of_step(step)), ..self }
     }
 
@@ -235,16 +235,6 @@ impl Projector {
             Kind::Merged => RowChange::Merge { parts: self.parts.clone() },
             _ => RowChange::Group { label: self.label.clone(), told: self.values.clone(), count, sums },
         }
-    }
-
-    /// Takes the contributions of an older edition, and drops the members that this projector shares between a minimum
-    /// and a maximum. No reader sees them.
-    pub(crate) fn without_shared_members(&self, mut parts: Vec<Contribution>) -> Vec<Contribution> {
-        for (place, _) in self.values.iter().enumerate().filter(|(_, value)| value.shares_with.is_some()) {
-            let prefix = key::members_of(place);
-            parts.iter_mut().for_each(|part| part.rows.retain(|(rest, _)| !rest.starts_with(&prefix)));
-        }
-        parts
     }
 
     /// The number of sums in the totals of the group with this tag.

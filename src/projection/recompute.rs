@@ -29,7 +29,7 @@ pub(crate) struct MemoryRows(pub BTreeMap<Bytes, Bytes>);
 impl Recompute {
     /// A view without rows.
     pub fn compile(definition: &Definition, edition: Edition) -> Result<Recompute> {
-        if definition.has_steps() || (edition.combines_steps() && definition.has_formulas()) {
+        if definition.has_steps() || definition.has_formulas() {
             return Err(Error::invalid(
                 "a view with join, group_by, count_distinct or a formula cannot be computed row by row",
             ));

@@ -29,7 +29,6 @@ pub struct ReplacementRisks {
 struct Derivation {
     tables: Vec<String>,
     projector: Projector,
-    has_expiring_rows: bool,
     /// For a view with joins or fetches. It is filled before the rows are counted.
     related: Option<ViewSample>,
 }
@@ -75,15 +74,19 @@ impl ReplacementSample {
         level: Level,
         limits: SampleLimits,
     ) -> Result<ReplacementSample> {
+        // A retired view has no rows that this build can compute or serve, so it counts as unchanged.
+        let new_edition = Edition::of_level(level);
+        let (old, edition) = if edition.is_retired() { (new, new_edition) } else { (old, edition) };
+
         // An unchanged view can lose nothing, so its sample reads no table.
-        let is_changed = edition != Edition::of_level(level) || old.difference(new).is_some();
+        let is_changed = edition != new_edition || old.difference(new).is_some();
         let sources = old.sources.iter().chain(&new.sources).filter(|_| is_changed);
         let limits = is_changed.then_some(limits);
         Ok(ReplacementSample {
             name: new.name.clone(),
             on_bad_document: new.on_bad_document,
-            old: Derivation::new(old, edition, level, limits)?,
-            new: Derivation::new(new, Edition::of_level(level), level, limits)?,
+            old: Derivation::new(old, edition, limits)?,
+            new: Derivation::new(new, new_edition, limits)?,
             counts: sources.map(|source| (source.table.clone(), SampleCounts::default())).collect(),
             counted: 0,
         })
@@ -209,25 +212,18 @@ impl Sampler for ReplacementSample {
 }
 
 impl Derivation {
-    fn new(
-        definition: &Definition,
-        edition: Edition,
-        level: Level,
-        limits: Option<SampleLimits>,
-    ) -> Result<Derivation> {
+    fn new(definition: &Definition, edition: Edition, limits: Option<SampleLimits>) -> Result<Derivation> {
         let limits = limits.filter(|_| definition.has_joins() || definition.has_fetches());
         Ok(Derivation {
             tables: definition.sources.iter().map(|source| source.table.clone()).collect(),
             projector: Projector::compile(definition, edition)?,
-            has_expiring_rows: edition.has_expiring_rows() && level >= Level::TRANSACTIONS,
             related: limits.map(|limits| ViewSample::compile(definition, edition, limits)).transpose()?,
         })
     }
 
     fn acceptance(&self, table: &str, row: &Row) -> Acceptance {
         let source = self.tables.iter().position(|own| own == table);
-        let value = row.value.as_ref().filter(|_| self.has_expiring_rows || row.expires_ms.is_none());
-        let Some((source, value)) = source.zip(value) else { return Acceptance::Excluded };
+        let Some((source, value)) = source.zip(row.value.as_ref()) else { return Acceptance::Excluded };
         if let Some(joined) = self.related.as_ref().and_then(|sample| sample.acceptance(source, &row.key)) {
             return joined;
         }

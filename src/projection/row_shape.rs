@@ -4,7 +4,7 @@
 //! in the rows that it examines.
 
 use trivet_base::document::{JsonTypes, Predicate};
-use trivet_base::types::{Comparison, Edition, Template};
+use trivet_base::types::{Comparison, Template};
 
 use super::definition::{Definition, Kind};
 use super::related::{Fetch, Join};
@@ -17,7 +17,6 @@ const LISTED_FIELDS_MAX: usize = 24;
 #[derive(Debug)]
 pub struct RowShape {
     fields: Vec<ShapeField>,
-    edition: Edition,
 }
 
 /// A field that rows can have.
@@ -43,9 +42,9 @@ enum ShapeContent {
 }
 
 impl RowShape {
-    /// The shape of the rows of a view with this definition and edition.
-    pub fn of(definition: &Definition, edition: Edition) -> RowShape {
-        let mut shape = RowShape { fields: Vec::new(), edition };
+    /// The shape of the rows of a view with this definition.
+    pub fn of(definition: &Definition) -> RowShape {
+        let mut shape = RowShape { fields: Vec::new() };
         if definition.kind == Kind::Aggregate {
             shape.add_totals(definition);
         }
@@ -60,7 +59,7 @@ impl RowShape {
 
     /// Whether `present` and `absent` take a null at these steps for an absent field, because it means "no match".
     pub fn null_is_absent(&self, steps: &[String]) -> bool {
-        self.edition.has_sql_nulls() && self.has_at(steps, ShapeContent::Match)
+        self.has_at(steps, ShapeContent::Match)
     }
 
     /// Why a test cannot work in the view `name`, if the definition shows that.
@@ -85,13 +84,6 @@ impl RowShape {
         }
 
         let is_absent = test.written.comparison == Comparison::Absent;
-        if self.has_at(steps, ShapeContent::Match) && !self.edition.has_sql_nulls() {
-            let sign = if is_absent { "=" } else { "!=" };
-            return Some(format!(
-                "{path} is null in the rows of {name} without a match, and null counts as present: write `{path} {sign} \
-                 null`, or move the view to the newest edition with `trivet view rebuild {name}`"
-            ));
-        }
         self.has_at(steps, ShapeContent::Matches).then(|| {
             let word = if is_absent { "absent" } else { "present" };
             format!(
@@ -156,9 +148,7 @@ impl RowShape {
         if source.distinct && source.include.is_some() {
             let first = self.fields.len();
             source.fields.keys().for_each(|name| self.add(extended(&list, name), ShapeContent::Any));
-            if self.edition.combines_steps() {
-                self.add_joins(&list, &source.joins);
-            }
+            self.add_joins(&list, &source.joins);
             self.imply_since(first, |field| field.content == ShapeContent::Any);
         }
     }
@@ -193,7 +183,7 @@ impl RowShape {
 
             // If a path of the key leads into a list, the elements of that list get the field.
             let first = self.fields.len();
-            let template = fetch.template().ok().filter(|_| self.edition.combines_steps() && !name.contains('.'));
+            let template = fetch.template().ok().filter(|_| !name.contains('.'));
             for path in template.iter().flat_map(Template::fields) {
                 for (dot, _) in path.match_indices('.') {
                     self.add_fetch(extended(&extended(outer, &path[..dot]), name), fetch);
@@ -279,8 +269,8 @@ mod tests {
     const PARTS: &str = r#"kind = "merged"
         sources = [{ table = "a", partition_by = "id", as = "base" }, { table = "b", partition_by = "id", as = "stock", include = ["n"] }]"#;
 
-    fn shape(definition: &str, edition: Edition) -> RowShape {
-        RowShape::of(&Definition::parse(&format!("name = 'v'\n{definition}")).expect("a definition"), edition)
+    fn shape(definition: &str) -> RowShape {
+        RowShape::of(&Definition::parse(&format!("name = 'v'\n{definition}")).expect("a definition"))
     }
 
     fn warning(shape: &RowShape, test: &str) -> Option<String> {
@@ -303,7 +293,7 @@ mod tests {
             (PARTS, "n > 0", "no field n, only base, stock.n:"),
             (PARTS, "stock.m > 0", "no field stock.m"),
         ] {
-            let warning = warning(&shape(definition, Edition::NEWEST), test);
+            let warning = warning(&shape(definition), test);
             assert!(warning.as_ref().is_some_and(|warning| warning.contains(expected)), "{test}: {warning:?}");
         }
     }
@@ -336,23 +326,20 @@ mod tests {
             (elements, &["items.net > 1", "items.0.product.title = a", "product absent"]),
             (whole, &["any.thing = 1"]),
         ] {
-            let shape = shape(definition, Edition::NEWEST);
+            let shape = shape(definition);
             tests.iter().for_each(|test| assert_eq!(warning(&shape, test), None, "{test}"));
         }
         assert!(!gives_number("sum(a) > 1 ? 'many' : max(b)") && !gives_number("count > 1"));
     }
 
     #[test]
-    fn a_missing_match_is_absent_only_from_the_sixth_edition_on() {
-        let [old, new] = [Edition::Fifth, Edition::Sixth].map(|edition| shape(ORDERS, edition));
+    fn a_missing_match_is_absent() {
+        let shape = shape(ORDERS);
         for path in ["payment", "customer", "lines.product", "lines.1.product"] {
-            let steps = extended(&[], path);
-            assert!(new.null_is_absent(&steps) && !old.null_is_absent(&steps), "{path}");
-            let warning = warning(&old, &format!("{path} absent")).unwrap_or_default();
-            assert!(warning.contains(&format!("`{path} = null`")), "{warning}");
+            assert!(shape.null_is_absent(&extended(&[], path)), "{path}");
         }
         for stored in ["id", "payment.method", "customer.name"] {
-            assert!(!new.null_is_absent(&extended(&[], stored)), "{stored}");
+            assert!(!shape.null_is_absent(&extended(&[], stored)), "{stored}");
         }
     }
 }

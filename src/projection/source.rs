@@ -7,7 +7,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 
 use super::excerpt::shortened;
-use super::filter::{ExpressionPlace, ExpressionUsage};
+use super::expression::{ExpressionPlace, ExpressionUsage};
 use super::join_order::{joins_beside_elements, sort_joins};
 pub use super::paths::OrderBy;
 use super::paths::one_or_more;
@@ -111,20 +111,6 @@ impl Source {
         ExpressionUsage { place, has_item: self.for_each.is_some() }
     }
 
-    /// The expressions in `where`, `partition_by` and `fields`.
-    pub(crate) fn expressions(&self) -> impl Iterator<Item = (&str, ExpressionUsage)> {
-        let computed = self.partition_values.iter().filter_map(|value| match value {
-            PartitionValue::Field(_) => None,
-            PartitionValue::Computed { expression, .. } => {
-                Some((expression.as_str(), self.usage(ExpressionPlace::Partition)))
-            }
-        });
-        let fields =
-            self.fields.iter().map(|(name, text)| (text.as_str(), self.usage(ExpressionPlace::Field(name.clone()))));
-        let filter = self.filter.as_deref().map(|filter| (filter, self.usage(ExpressionPlace::Where)));
-        filter.into_iter().chain(computed).chain(fields)
-    }
-
     /// The paths in `partition_by`.
     pub(crate) fn partition_paths(&self) -> Vec<String> {
         let values = self.partition();
@@ -207,7 +193,7 @@ pub fn each_name_once<'de, D: Deserializer<'de>>(from: D) -> Result<serde_json::
     by_name::deserialize(from).map(serde_json::Map::from_iter)
 }
 
-/// A source as a definition contains it. Unused fields are left out, so older releases can read what they know.
+/// A source as a definition contains it. Unused fields are left out, so that a definition has one canonical form.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a source")]
 struct WrittenSource {

@@ -1,19 +1,22 @@
-//! Compiles and evaluates all expressions of one source, from the sixth edition on. Each computed field is evaluated
-//! before the expressions that read it.
+//! Compiles and evaluates all expressions of one source. Each computed field is evaluated before the expressions that
+//! read it.
 
 use std::collections::BTreeSet;
 
-use trivet_base::types::{self, Error};
+use trivet_base::types::{self, Edition, Error};
 
 use super::aggregates::Measure;
 use super::definition::{AGGREGATES_MAX, Definition, Kind};
 use super::document::Document;
 use super::elements::{ComputedValues, DocumentFields, Element, WHOLE_DOCUMENT, path_inside};
-use super::expression::{Evaluator, Expression, ExpressionNames, Failure, Outcome, compile};
-use super::filter::{ExpressionPlace, ExpressionUsage, calculation_with_names, is_calculation, split_arguments};
+use super::expression::{
+    Evaluator, Expression, ExpressionNames, ExpressionPlace, ExpressionUsage, Failure, Outcome, calculation_with_names,
+    compile, is_calculation, split_arguments,
+};
 use super::related::our_fields;
 use super::source::{PartitionValue, Source};
 use super::time_zone::TimeZones;
+use super::validation::check_edition;
 
 /// The compiled expressions of a source, or the condition of a join.
 #[derive(Clone, Default)]
@@ -81,14 +84,16 @@ pub fn compile_calculation(
 
 impl SourceExpressions {
     /// Compiles the `where` of a join.
-    pub fn of_condition(written: &str) -> types::Result<SourceExpressions> {
+    pub fn of_condition(written: &str, edition: Edition) -> types::Result<SourceExpressions> {
+        check_edition(edition)?;
         let expression = compile(written, &ExpressionUsage::default(), ExpressionNames::default())?;
         let condition = NamedExpression { name: String::new(), expression, is_per_element: false };
         Ok(SourceExpressions { condition: Some(condition), ..SourceExpressions::default() })
     }
 
     /// Compiles one of the sources of a definition that has no formulas.
-    pub fn compile(definition: &Definition, source: &Source) -> types::Result<SourceExpressions> {
+    pub fn compile(definition: &Definition, source: &Source, edition: Edition) -> types::Result<SourceExpressions> {
+        check_edition(edition)?;
         let computed: Vec<String> = source.fields.keys().cloned().collect();
         let element_joins = source.joins_beside_elements();
         let names = ExpressionNames { computed: &computed, fallbacks: &computed, element_joins: &element_joins };
@@ -359,7 +364,7 @@ fn needed_fields(expression: &Expression, fields: &[NamedExpression]) -> BTreeSe
 }
 
 impl Definition {
-    /// The arguments of the aggregates that may be calculations in the sixth edition.
+    /// The arguments of the aggregates that may be calculations.
     pub(crate) fn calculations(&self) -> BTreeSet<String> {
         let calculation = |(_, measure): (String, Measure)| {
             let argument = measure.path()?;

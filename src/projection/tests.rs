@@ -2,6 +2,7 @@
 //! are batched.
 
 mod computed;
+mod conditions;
 mod golden;
 mod history;
 mod lists;
@@ -14,7 +15,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use proptest::prelude::*;
-use trivet_base::types::{Edition, Reason, Result};
+use trivet_base::types::{Edition, Level, Lookup, Reason, Result};
 
 use super::recompute::Recompute;
 use super::*;
@@ -205,8 +206,8 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 150, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn incrementally_maintained_view_rows_match_a_full_recomputation(history in history(), folded in any::<bool>(), first in any::<bool>()) {
-        let edition = if first { Edition::First } else { Edition::NEWEST };
+    fn incrementally_maintained_view_rows_match_a_full_recomputation(history in history(), folded in any::<bool>(), sixth in any::<bool>()) {
+        let edition = if sixth { Edition::Sixth } else { Edition::NEWEST };
         for text in [REKEYED, INCLUDING, AGGREGATE, MERGED] {
             let definition = Definition::parse(text).expect("it is one");
             let projector = Projector::compile(&definition, edition).expect("it is one");
@@ -414,18 +415,18 @@ fn errors_for_invalid_view_definitions_name_the_cause() {
 fn errors_about_bad_documents_name_the_cause_but_no_document_values() {
     let bad = |text: &str, value: &str| {
         let definition = Definition::parse(text).expect("it is one");
-        let projector = Projector::compile(&definition, Edition::Fifth).expect("one");
-        projector.effects(0, b"o", None, Some(value.as_bytes())).bad
+        let projector = Projector::compile(&definition, Edition::NEWEST).expect("one");
+        let Derived { bad, flaw, .. } = projector.derive(0, b"o", value.as_bytes());
+        bad.or(flaw)
     };
     for (value, says) in [
         ("secret", "no JSON"),
         (r#"{"status":"paid"}"#, "user.id is missing"),
         (r#"{"status":"paid","user":{"id":[7]}}"#, "user.id is neither"),
-        (r#"{"user":{"id":7}}"#, "the field status, which `where` needs, is missing"),
         (&order("7", 5, "\"x\"", "paid"), "amount is not a number"),
         (&order("7", 5, "1e30", "paid"), "amount is too large"),
         (&order("7", 5, "100000000000000000000000000", "paid"), "amount is too large"),
-        (&order("7", 5, "1e400", "paid"), "`where` cannot read the document"),
+        (&order("7", 5, "1e400", "paid"), "amount is too large"),
         (&order(&format!("\"{}\"", "x".repeat(5_000)), 5, "1", "paid"), "longer than"),
     ] {
         let why = bad(AGGREGATE, value).unwrap_or_else(|| panic!("{says}"));
@@ -434,27 +435,41 @@ fn errors_about_bad_documents_name_the_cause_but_no_document_values() {
     assert_eq!(bad(AGGREGATE, &order("7", 5, "1", "test")), None, "left out is not bad");
 }
 
-/// Nodes of version 0.1.0 derive no rows from the documents in this test. So no node may derive any while the cluster
-/// has such a node.
 #[test]
-fn documents_refused_by_view_rules_of_version_0_1_0_are_accepted_by_newer_rules() {
-    let definition =
-        Definition::parse(&AGGREGATE.replace("doc.status != 'test'", "doc.amount * 1.5 < 1e24")).expect("one");
+fn a_sum_rounds_each_number_to_18_places() {
+    let definition = Definition::parse(AGGREGATE).expect("one");
     for (amount, sum) in [
         ("0.0033333333333333335", "0.003333333333333334"),
         ("1e-9223372036854775808", "0"),
         ("100000000000000000000", "100000000000000000000"),
-        ("2", "2"),
     ] {
-        let document = order("7", 5, amount, "paid");
-        let rows = |edition| {
-            let mut computed = Recompute::compile(&definition, edition).expect("one");
-            computed.add(0, b"o", document.as_bytes()).expect("memory");
-            Stored(computed.rows().expect("memory")).shown()
-        };
-        assert_eq!(rows(Edition::First), [], "{amount}");
-        let expected = format!(r#"{{"id":"7","orders":1,"spent":{sum},"first":5,"last":5,"states":"paid"}}"#);
-        assert_eq!(rows(Edition::Second), [("{7}".to_owned(), expected)], "{amount}");
+        let rows = lists::shown(&definition, &[(0, "o", &order("7", 5, amount, "paid"))]);
+        assert_eq!(
+            rows,
+            [format!(r#"{{7}} {{"id":"7","orders":1,"spent":{sum},"first":5,"last":5,"states":"paid"}}"#)]
+        );
+    }
+}
+
+#[test]
+fn a_retired_view_cannot_be_compiled_or_read_but_can_be_replaced() {
+    let limits = SampleLimits { source_rows: 10, joined_rows: 10, bytes: 1 << 20 };
+    for edition in (1..=5).map(Edition::from) {
+        for text in [REKEYED, AGGREGATE, MERGED] {
+            let definition = Definition::parse(text).expect("one");
+            for error in [
+                Projector::compile(&definition, edition).err(),
+                ViewPlan::compile(&definition, edition).err(),
+                Fetcher::compile(&definition, edition).err(),
+                KeyFormat::of(&definition).in_edition(edition).range("v", &Lookup::of(["7"])).err(),
+            ] {
+                assert!(error.is_some_and(|error| error.message.contains("view rebuild")), "{edition:?}");
+            }
+
+            assert_eq!(definition.table_fields(edition), definition.table_fields(Edition::NEWEST));
+            let sample = ReplacementSample::new(&definition, edition, &definition, Level::NEWEST, limits);
+            assert!(sample.expect("a sample").next_read().is_none());
+        }
     }
 }
 

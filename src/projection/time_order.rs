@@ -1,4 +1,4 @@
-//! Gives times a text whose bytes sort by time, from the fifth edition on.
+//! Gives times a text whose bytes sort by time.
 //!
 //! As written, `…00Z` sorts after `…00.1Z`, and offsets do not sort at all. The *sort text* of a time is the time in
 //! UTC, without a zone and without trailing zeros: `2030-01-01T12:00:00.1`. It is still a text, so a prefix such as

@@ -1,4 +1,4 @@
-//! Reads the texts in which databases and applications write dates and times, from the fifth edition on.
+//! Reads the texts in which databases and applications write dates and times.
 //!
 //! | form | examples |
 //! |---|---|
@@ -6,7 +6,7 @@
 //! | time without a zone, which counts as UTC | `2030-01-01T12:00:00.1`, `2030-01-01 12:00:00` |
 //! | instant | `2030-01-01T12:00:00.100Z`, `2030-01-01T14:00+02:00`, `2030-01-01 14:00:00+02` |
 //!
-//! These forms are part of the edition: other ones change rows of views.
+//! Other forms would change the rows of existing views.
 
 use chrono::{DateTime, Datelike, NaiveDate, TimeDelta, Timelike, Utc};
 

@@ -1,13 +1,13 @@
-//! Checks that the settings of a parsed definition fit together. `filter` checks its expressions.
+//! Checks that the settings of a parsed definition fit together. `preparation` checks its expressions.
 
 use trivet_base::types::{Edition, Error, Result, SHARDS_MAX, check_table_name};
 
-use super::aggregates::{Function, Measure};
+use super::aggregates::Measure;
 use super::definition::{AGGREGATES_MAX, BadDocuments, Definition, Kind, SOURCES_MAX};
 use super::elements::path_inside;
 use super::excerpt::shortened;
 use super::paths::{PATH_BYTES_MAX, check_include, check_name, check_order_by, check_path};
-use super::related::{RELATED_MAX, check_our_fields, check_path_in_joins, check_related, our_fields};
+use super::related::{RELATED_MAX, check_our_fields, check_path_in_joins, check_related};
 use super::source::{PartitionValue, Source};
 
 /// Maximum number of computed fields of a source.
@@ -98,45 +98,6 @@ impl Definition {
         Ok(())
     }
 
-    /// Names a part of the definition that the nodes of version 0.5.0 cannot parse.
-    pub(crate) fn combined_steps(&self) -> Option<&'static str> {
-        let related = self.related();
-        let any = |has: fn(&Source) -> bool| self.sources.iter().any(has);
-        let joins = self.sources.iter().map(|it| &it.joins).chain(related.joins.iter().map(|it| &it.joins));
-        let fetches = self.sources.iter().map(|it| &it.fetches).chain(related.joins.iter().map(|it| &it.fetches));
-        let fetches = fetches.chain(related.fetches.iter().map(|it| &it.fetches));
-        let mut names = joins.flatten().map(|(name, _)| name).chain(fetches.flatten().map(|(name, _)| name));
-
-        let is_released = |text: &str| text.trim().starts_with("count_distinct") || text.parse::<Function>().is_ok();
-        let has_formula = self.measures().unwrap_or_default().iter().any(|(_, it)| matches!(it, Measure::Formula));
-        let reads_list = |source: &Source| {
-            let mut paths = self.aggregated_paths().into_iter();
-            paths.any(|path| check_path_in_joins(&path, &source.joins, source.for_each.as_deref()).is_err())
-        };
-
-        if has_formula || !self.aggregates.values().all(|text| text.as_str().is_some_and(is_released)) {
-            Some("views with count(FIELD), or with aggregates that use others")
-        } else if names.any(|name| name.contains('.')) || any(joins_elements) {
-            Some("views that join or fetch for the elements of a list")
-        } else if any(|source| our_fields(&source.joins).any(|path| source.fields.contains_key(path))) {
-            Some("views that join by a computed field")
-        } else if any(|source| source.group_by.iter().any(|path| source.group_expression(path).is_some())) {
-            Some("views with an expression in group_by")
-        } else if any(|source| source.counter && !source.joins.is_empty()) {
-            Some("views that join counters")
-        } else {
-            self.sources.iter().any(reads_list).then_some("views that add up the list of a join")
-        }
-    }
-
-    /// Refuses a definition that this edition cannot derive.
-    pub(crate) fn check_edition(&self, edition: Edition) -> Result<()> {
-        match self.combined_steps().filter(|_| !edition.combines_steps()) {
-            Some(feature) => Err(Error::invalid(format!("{feature} need edition 6: raise the feature level"))),
-            None => Ok(()),
-        }
-    }
-
     fn check_partition(&self, source: &Source) -> Result<()> {
         let values = source.partition();
         for value in values.iter() {
@@ -202,10 +163,34 @@ impl Definition {
     }
 }
 
-/// Whether the `on` of a join reads the element of `for_each`.
-fn joins_elements(source: &Source) -> bool {
-    let list = source.for_each.as_deref();
-    our_fields(&source.joins).any(|path| list.is_some_and(|list| path_inside(list, path).is_some()))
+/// Refuses the rules of a view that this build cannot compute.
+pub(crate) fn check_edition(edition: Edition) -> Result<()> {
+    if edition.is_retired() {
+        return Err(Error::invalid(
+            "the view was built by a release whose rules this one lacks: rebuild it with `trivet view rebuild`",
+        ));
+    }
+    Ok(())
+}
+
+/// Checks the uses of a field that differs between the elements which `distinct` puts into one row.
+pub(crate) fn check_field_of_elements(source: &Source, name: &str) -> Result<()> {
+    if source.order_by.iter().any(|order| order.path == name) {
+        return Err(Error::invalid(format!(
+            "with distinct, a row holds several elements, so order_by cannot name {name}: use a field without `item`"
+        )));
+    }
+
+    let in_list = format!("{}.{name}", source.for_each.as_deref().unwrap_or_default());
+    let included = source.include.as_deref().unwrap_or_default();
+    let overlaps = |path: &String| path_inside(path, &in_list).or(path_inside(&in_list, path)).is_some();
+    if included.iter().any(|path| path == name) && included.iter().any(overlaps) {
+        return Err(Error::invalid(format!(
+            "with distinct, rows hold {name} as {}, which include covers already: name single fields of the elements",
+            shortened(&in_list)
+        )));
+    }
+    Ok(())
 }
 
 fn check_for_each(source: &Source) -> Result<()> {

@@ -8,12 +8,10 @@ use trivet_base::text::show;
 use trivet_base::types::Edition;
 
 use super::census::Census;
-use super::computed::expression_of_calculation;
 use super::contribution::Contribution;
 use super::definition::Definition;
 use super::excerpt::clipped;
 use super::expression::Expression;
-use super::filter::is_calculation;
 use super::join_advice::JoinUses;
 use super::related::our_fields;
 use super::source_expressions::SourceExpressions;
@@ -60,14 +58,14 @@ impl Definition {
         self.remarks(&[], Edition::NEWEST)
     }
 
-    /// Warns of calculations that a view of this edition does not compute, of divisions that lose their fraction, of
+    /// Warns of calculations that the view does not compute, of divisions that lose their fraction, of
     /// unused computed fields and joins, and of the values in documents. `found` holds the findings about the sources.
     /// This parses expressions.
     pub fn remarks(&self, found: &[&Census], edition: Edition) -> Vec<String> {
-        let Ok(grouped) = self.without_formulas(edition) else { return Vec::new() };
-        let mut remarks = grouped.uncomputed_calculations(found, edition);
+        let Ok(grouped) = self.without_formulas() else { return Vec::new() };
+        let mut remarks = grouped.uncomputed_calculations(found);
 
-        let expressions = grouped.compile_expressions().unwrap_or_default();
+        let expressions = grouped.compile_expressions(edition).unwrap_or_default();
         remarks.extend(expressions.iter().filter(|expression| expression.may_truncate()).map(|expression| {
             format!(
                 "in {}, the division of two whole numbers drops the fraction, so 80 / 100 is 0; write decimal(A) / B to \
@@ -77,12 +75,10 @@ impl Definition {
         }));
 
         for source in &grouped.sources {
-            let Ok(expressions) = SourceExpressions::compile(&grouped, source) else { continue };
+            let Ok(expressions) = SourceExpressions::compile(&grouped, source, edition) else { continue };
             let mut used: BTreeSet<String> = source.paths().into_iter().chain(grouped.aggregated_paths()).collect();
             used.extend(our_fields(&source.joins).cloned());
-            if edition.combines_steps() {
-                used.extend(expressions.iter().flat_map(Expression::computed_fields).map(str::to_owned));
-            }
+            used.extend(expressions.iter().flat_map(Expression::computed_fields).map(str::to_owned));
 
             for name in source.fields.keys().filter(|name| !used.contains(*name)) {
                 remarks.push(format!(
@@ -98,20 +94,15 @@ impl Definition {
         remarks
     }
 
-    fn uncomputed_calculations(&self, found: &[&Census], edition: Edition) -> Vec<String> {
+    fn uncomputed_calculations(&self, found: &[&Census]) -> Vec<String> {
         let is_field = |path: &str| found.iter().any(|census| census.documents > 0 && !census.lacking.contains(path));
         let calculations = self.calculations();
         let mut remarks = Vec::new();
 
         // A name such as `km/h` only looks like a calculation. It needs no warning if documents have that field.
         for path in calculations.iter().filter(|path| !is_field(path)) {
-            let is_computed = |source| is_calculation(path) && expression_of_calculation(source, path).is_ok();
-            let cause = match self.mistake_in_calculation(path) {
-                _ if edition == Edition::Fifth && self.sources.iter().all(is_computed) => continue,
-                Some(mistake) if !self.has_formulas() => mistake.message,
-                _ if edition.has_sql_nulls() => continue,
-                _ => format!("run `trivet view rebuild {}` at the newest feature level", self.name),
-            };
+            let Some(mistake) = self.mistake_in_calculation(path).filter(|_| !self.has_formulas()) else { continue };
+            let cause = mistake.message;
             remarks.push(format!("an aggregate reads a field named '{path}' and computes nothing: {cause}"));
         }
         remarks
@@ -132,7 +123,7 @@ impl Definition {
                 shards: _,
                 time_zones: _,
             } = it;
-            // The edition decides whether a formula needs cuts.
+            // Only the stored form of a definition is sure to have the cuts that its formulas need.
             let whole_transactions = *whole_transactions || it.has_formulas();
             json!({
                 "kind": kind, "on_bad_document": on_bad_document, "sources": sources, "aggregates": aggregates,

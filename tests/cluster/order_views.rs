@@ -1,8 +1,6 @@
 //! Views over the order service's own orders: the items get their products and stock, on a real cluster.
 
 use serde_json::{Value, json};
-use trivet::types::Edition;
-use trivet::wire::admin::NewView;
 
 use crate::harness::{Cluster, eventually, root};
 use crate::mirror::pair::{Pair, Region};
@@ -88,30 +86,17 @@ async fn the_items_of_orders_get_their_products_also_after_a_kill() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice mirror"]
-async fn views_of_both_editions_keep_their_rows_on_a_mirror_and_after_a_restore() {
+async fn views_keep_their_rows_on_a_mirror_and_after_a_restore() {
     let Pair { east, west } = Pair::mirrored(1).await;
     create_shop(&east);
 
-    // The editions differ in `has`, and in what a failed calculation costs.
-    east.run(r#"put t a {"coupon":null,"n":1}"#).ok();
-    east.run(r#"put t b {"coupon":"X","n":0}"#).ok();
-    let source = "table = 't'\nwhere = 'has(doc.coupon)'\npartition_by = []\nfields.x = '1 / doc.n'\ninclude = ['x']";
-    for (name, edition) in [("fifth", Edition::Fifth), ("sixth", Edition::Sixth)] {
-        let definition = format!("name = '{name}'\nkind = 'rekeyed'\nshards = 1\n[[sources]]\n{source}");
-        east.client.admin().restore_view(name, NewView::of(&definition), edition).await.expect("created");
-    }
-    let shows_all = async |region: &Region| {
-        shows_first_order(region).await;
-        shows(region, "fifth", json!([{"x": 1}])).await;
-        shows(region, "sixth", json!([{"x": null}])).await;
-    };
-    shows_all(&east).await;
-    shows_all(&west).await;
+    shows_first_order(&east).await;
+    shows_first_order(&west).await;
 
     east.run("backup place").ok();
-    for view in VIEWS.into_iter().chain(["fifth", "sixth"]) {
+    for view in VIEWS {
         east.client.admin().drop_table(view, false).await.expect("dropped");
         east.run(&format!("restore place --table {view}")).ok();
     }
-    shows_all(&east).await;
+    shows_first_order(&east).await;
 }

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 use trivet::client::Client;
-use trivet::types::{Edition, Lookup};
+use trivet::types::Lookup;
 use trivet::wire::admin::NewView;
 
 use crate::harness::{Cluster, Finished, eventually};
@@ -22,7 +22,7 @@ async fn times(client: &Client, lookup: Lookup) -> Vec<Value> {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
-async fn an_older_view_orders_times_by_their_bytes_until_it_is_rebuilt() {
+async fn a_view_orders_times_by_time_in_any_spelling() {
     let cluster = Cluster::of(1).await;
     cluster.create_hash_table("t", 2).await;
     let client = connect(&cluster).await;
@@ -31,18 +31,12 @@ async fn an_older_view_orders_times_by_their_bytes_until_it_is_rebuilt() {
     }
     let day = || Lookup::of(["2030-01-01"]);
 
-    client.admin().restore_view("v", NewView::of(BY_DAY), Edition::Fourth).await.expect("created");
-    eventually("the view is ready, and asks for a rebuild", || async {
+    client.admin().create_view(NewView::of(BY_DAY)).await.expect("created");
+    eventually("the view is ready", || async {
         let said = cluster.trivet(&["view", "describe", "v"]).ok();
-        let findings = ["READY", "1 of them would be accepted", "another result for 3 documents"];
-        if findings.iter().all(|words| said.contains(words)) { Ok(()) } else { Err(said) }
+        if said.contains("READY") { Ok(()) } else { Err(said) }
     })
     .await;
-    assert_eq!(times(&client, day()).await, [TIMES[3], TIMES[0], TIMES[1]]);
-    assert_eq!(times(&client, day().equal("at", TIMES[0])).await, [TIMES[0]]);
-
-    let said = cluster.trivet(&["view", "rebuild", "v", "--wait"]).ok();
-    assert!(!said.contains("view rebuild"), "{said}");
     assert_eq!(times(&client, day()).await, TIMES);
     assert_eq!(
         times(&client, day().above("at", TIMES[0]).at_most("at", "2030-01-01T12:00:00.120Z")).await,

@@ -29,7 +29,7 @@ const ALLOWED: &[&str] = &[
     "src/link/kafka/native/callbacks.rs",
     "src/node/rules/text.rs",
     "src/projection/definition.rs",
-    "src/projection/filter/syntax.rs",
+    "src/projection/expression/syntax.rs",
     "src/storage/error.rs",
 ];
 

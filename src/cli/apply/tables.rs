@@ -231,12 +231,9 @@ fn create_view(plan: &mut ApplyPlan<'_>, place: &Name, view: &DeclaredView, desi
 /// Fails if a cluster at this feature level would refuse the definition.
 fn check_definition(definition: &Definition, level: Level) -> Result<()> {
     let edition = Edition::of_level(level);
-    definition.check_level(level)?;
-    definition.check_functions(Edition::NEWEST)?;
-    definition.check_literals(edition)?;
+    definition.check_expressions(edition)?;
 
     let stored = definition.clone().for_edition(edition)?;
-    stored.check_level(level)?;
     Projector::compile(&stored, edition).map(drop)
 }
 

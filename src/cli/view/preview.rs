@@ -34,7 +34,7 @@ impl PreviewSample {
     pub async fn read(client: &Client, definition: &str, rows_max: u64) -> Result<PreviewSample> {
         let edition = Edition::of_level(client.level());
         let definition = Definition::parse_without_expressions(definition)?;
-        definition.check_functions(edition).and_then(|()| definition.check_literals(edition))?;
+        definition.check_expressions(edition)?;
         if definition.needs_view_sample() {
             return PreviewSample::read_joined(client, &definition, edition, rows_max).await;
         }

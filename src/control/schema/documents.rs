@@ -53,8 +53,6 @@ pub fn documents_for_clients(
         reported.documents += census.documents;
         reported.belonging += census.belonging;
         reported.complete &= complete;
-        reported.unfit_until_rebuilt += census.outdated;
-        reported.changed_by_rebuild += census.changed;
         reported.unfit.extend(census.unfit.iter().map(|(why, (documents, key))| BadDocumentGroup {
             table: name(source),
             why: why.clone(),

@@ -67,7 +67,6 @@ pub async fn create_view(
 ) -> Result<ViewDetails> {
     let definition = Definition::parse_without_expressions(&request.definition)?;
     let directory = node.directory();
-    crate::nodes::levels::once_known(&directory, definition.check_level(directory.level().level))?;
     if original.is_some() {
         directory.level().level.require(Level::MIRROR_PROMISES, "the editions of mirrored or restored views")?;
     }
@@ -83,18 +82,9 @@ pub async fn create_view(
     }
 
     let edition = original.unwrap_or_else(|| directory.edition());
-    let level = directory.level().level;
     let checked = on_view_thread(move || {
-        if original.is_none() && !is_known {
-            definition.check_functions(edition)?;
-        }
-        // From this edition on, a restore needs no further right.
-        if original.is_none_or(|original| original >= Edition::Fourth) {
-            definition.check_literals(edition)?;
-        }
-
+        definition.check_expressions(edition)?;
         let definition = definition.for_edition(edition)?;
-        definition.check_level(level)?;
         Projector::compile(&definition, edition).map(|_| definition)
     });
     let definition = crate::nodes::levels::once_known(&directory, checked.await)?;

@@ -43,7 +43,7 @@ impl Router {
         let definition = Definition::parse_without_expressions(&view.definition)?;
         let format = Arc::new(ViewFormat {
             keys: KeyFormat::of(&definition).in_edition(edition),
-            rows: RowShape::of(&definition, edition),
+            rows: RowShape::of(&definition),
             definition: view.definition.clone(),
             edition,
         });

@@ -194,7 +194,6 @@ impl Censuses {
     ) -> Result<(Census, bool)> {
         let mut surveyor = surveyor_of(compiled.clone(), number).await?;
         let expiring_after = expiring_in_scan(compiled.edition);
-        let could_expire = self.member.directory().edition().has_expiring_rows();
         let state = shard.state();
 
         let mut from = Some(state.start.clone());
@@ -212,8 +211,6 @@ impl Censuses {
                 let Some((key, version)) = rows.next() else { return Ok(false) };
                 if let Some(value) = document(Some(&version), expiring_after) {
                     surveyor.add(&layout.decode(&key)?, value);
-                } else if let Some(value) = version.value.as_deref().filter(|_| could_expire) {
-                    surveyor.add_left_out(&layout.decode(&key)?, value);
                 }
                 Ok(clock.now() < until)
             };

@@ -9,6 +9,9 @@ use trivet_base::types::{Error, Result};
 use super::evaluator::value_of;
 use super::failure::StepCount;
 use super::functions::{CallContext, call};
+use super::patterns::Pattern;
+use super::place::{ExpressionPlace, ExpressionUsage};
+use super::syntax::{DEPTH_MAX, TYPES, parse_tree, too_deep};
 use super::times::offset_of;
 use super::tree::{
     Arithmetic, Comparison, Constant, Dialect, Expression, FUNCTIONS, Function, Node, Operation, Reduction, Walk,
@@ -16,7 +19,6 @@ use super::tree::{
 use crate::decimal::DIGITS;
 use crate::exact_number::ExactNumber;
 use crate::excerpt::shortened;
-use crate::filter::{DEPTH_MAX, ExpressionPlace, ExpressionUsage, Pattern, TYPES, parse_tree, too_deep};
 use crate::time_zone::TimeZones;
 
 /// The names that an expression can use besides its variables.

@@ -8,12 +8,13 @@ use std::sync::Arc;
 use super::failure::{Failure, StepCount};
 use super::functions::{CallContext, call};
 use super::operators::{calculate, equals, order};
+use super::patterns::Pattern;
+use super::place::ExpressionPlace;
 use super::times::is_day_and_its_midnight;
 use super::tree::{Arithmetic, Comparison, Constant, Dialect, Expression, Function, Node, Operation, Reduction, Walk};
 use super::value::{SharedText, Value};
 use crate::document::Document;
 use crate::elements::{ComputedValues, Element, WHOLE_DOCUMENT};
-use crate::filter::{ExpressionPlace, Pattern};
 use crate::time_zone::TimeZones;
 
 /// Longest value of a computed field, in bytes of JSON. Another limit would change the rows of existing views.

@@ -4,8 +4,9 @@ use std::cell::Cell;
 use std::fmt;
 
 use crate::exact_number::SIDE_DIGITS_MAX;
-use crate::filter::STEPS_MAX;
 
+/// Maximum number of steps for one document. Another limit would change the rows of existing views.
+const STEPS_MAX: u64 = 10_000_000;
 /// Bytes of a text that count as one step.
 const BYTES_PER_STEP: usize = 64;
 /// A copy counts this many times, which limits the memory of an evaluation to about 100 MiB.

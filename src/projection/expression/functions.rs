@@ -3,13 +3,13 @@
 use std::cmp::Ordering;
 
 use super::failure::{Failure, StepCount};
+use super::literals::parse_decimal;
 use super::operators::{calculate, order, text_bytes};
 use super::times;
 use super::tree::{Arithmetic, Dialect, Function, Reduction};
 use super::value::Value;
 use crate::decimal::DIGITS;
 use crate::exact_number::ExactNumber;
-use crate::filter::parse_decimal;
 use crate::time_zone::TimeZones;
 
 /// What functions need besides their arguments.

@@ -1,8 +1,5 @@
-//! Compares the evaluator with that of the fifth edition, and tests its limits and warnings. tests/expressions compares
-//! it with DuckDB.
+//! Tests the limits and the warnings of the evaluator. tests/expressions compares it with DuckDB.
 
-use proptest::prelude::*;
-use proptest::sample::select;
 use serde_json::{Value, json};
 use trivet_base::types::Edition;
 
@@ -33,80 +30,6 @@ fn warnings(source: Value, documents: &[Value]) -> String {
     let mut preview = Preview::compile(&definition, Edition::NEWEST).unwrap();
     documents.iter().for_each(|document| preview.add(0, b"k", document.to_string().as_bytes()));
     definition.remarks(&[&preview.censuses()[0]], Edition::NEWEST).join("\n")
-}
-
-/// Expressions that both editions accept everywhere. `has` is missing, because the sixth edition has corrected it.
-fn expression() -> impl Strategy<Value = String> {
-    let leaves =
-        ["doc.a", "doc.b", "doc.c", "doc.o.x", "doc['a']", "doc.l", "key", "null", "2", "-7", "0.5", "'x'", "true"];
-    let forms = [
-        "(A + B)",
-        "(A - B)",
-        "(A * B)",
-        "(A / 4)",
-        "(A % B)",
-        "(A == B)",
-        "(A != B)",
-        "(A < B)",
-        "(A >= B)",
-        "(A && B)",
-        "(A || B)",
-        "(A == null ? B : 1)",
-        "(A > 1 ? B : 'y')",
-        "(A in [B, 2])",
-        "!(A)",
-        "-(A)",
-        "int(A)",
-        "double(A)",
-        "string(A)",
-        "size(A)",
-        "(type(A) == int)",
-        "(A).startsWith('x')",
-        "{2: 'a', 'x': 'b'}[A]",
-        "timestamp(A).getHours('-01:30')",
-        "string(timestamp(A) + duration('1.5s'))",
-    ];
-    let simple = select(leaves.to_vec()).prop_map(str::to_owned).prop_recursive(2, 6, 2, move |inner| {
-        let fill = |(form, a, b): (&str, String, String)| form.replacen('B', &b, 1).replacen('A', &a, 1);
-        (select(forms.to_vec()), inner.clone(), inner).prop_map(fill)
-    });
-    let walks =
-        select(vec!["doc.l.exists(e, e == A)", "doc.l.all(e, e > A)", "doc.l.exists_one(e, e != A)", "A", "A", "A"]);
-    (walks, simple).prop_map(|(form, inner)| form.replacen('A', &inner, 1))
-}
-
-fn document() -> impl Strategy<Value = String> {
-    let value = || {
-        select(vec!["0", "2", "7", "2.0", "2.5", "-1", r#""x""#, r#""12""#, r#""2026-03-01 10:00:00""#, "null", "true"])
-    };
-    (value(), value(), value(), value())
-        .prop_map(|(a, b, c, d)| format!(r#"{{"a":{a},"b":{b},"c":{c},"o":{{"x":{d}}},"l":[{a},{d}]}}"#))
-}
-
-proptest! {
-    #![proptest_config(ProptestConfig { cases: 400, failure_persistence: None, ..ProptestConfig::default() })]
-
-    #[test]
-    fn a_document_that_the_fifth_edition_accepts_keeps_its_rows(
-        expression in expression(),
-        documents in prop::collection::vec(document(), 12),
-    ) {
-        for source in [
-            json!({"where": expression}),
-            json!({"partition_by": {"x": expression}}),
-            json!({"fields": {"x": expression}, "include": ["x"]}),
-        ] {
-            let definition = view(source.clone());
-            let Ok(old) = Projector::compile(&definition, Edition::Fifth) else { continue };
-            let new = Projector::compile(&definition, Edition::Sixth).unwrap();
-            for document in &documents {
-                // The sixth edition reports a failure that the fifth has hidden behind a result of false.
-                if let Ok(expected) = rows(&old, document) {
-                    prop_assert_eq!(rows(&new, document).unwrap_or_default(), expected, "{} {}", source, document);
-                }
-            }
-        }
-    }
 }
 
 #[test]

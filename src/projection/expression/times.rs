@@ -4,9 +4,9 @@ use std::ops::RangeInclusive;
 
 use chrono::{DateTime, Datelike, FixedOffset, TimeDelta, Timelike, Utc};
 
+use super::literals::nanoseconds;
 use super::tree::{Arithmetic, TimePart};
 use super::value::Value;
-use crate::filter::nanoseconds;
 use crate::time_text::{INFINITY, MINUS_INFINITY, TimeText};
 use crate::time_zone::TimeZones;
 

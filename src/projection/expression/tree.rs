@@ -5,8 +5,9 @@ use std::sync::Arc;
 
 use trivet_base::types::Error;
 
+use super::patterns::Pattern;
+use super::place::ExpressionPlace;
 use crate::exact_number::ExactNumber;
-use crate::filter::{ExpressionPlace, Pattern};
 
 /// The results of the fifth edition that differ from SQL's. Programs rely on them, so they stay, and a node warns of
 /// them. In both dialects, a null that a document holds is unequal to every other value, instead of unknown.

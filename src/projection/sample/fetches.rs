@@ -22,7 +22,6 @@ pub struct FetchSample {
     /// The rows that each begun fetch has found.
     found: Vec<Vec<SampledDocument>>,
     bytes_left: usize,
-    reads_counters: bool,
 }
 
 impl FetchSample {
@@ -33,14 +32,7 @@ impl FetchSample {
             list_fetches(&source.joins, &source.fetches, "", &mut findings)?;
         }
         let fetcher = Fetcher::compile(definition, edition)?;
-        Ok(FetchSample {
-            fetcher,
-            findings,
-            stored_rows: Vec::new(),
-            found: Vec::new(),
-            bytes_left: bytes_max,
-            reads_counters: edition.combines_steps(),
-        })
+        Ok(FetchSample { fetcher, findings, stored_rows: Vec::new(), found: Vec::new(), bytes_left: bytes_max })
     }
 
     /// A page of these rows after all begun fetches. A page borrows the fetcher, so the sample cannot keep one.
@@ -71,7 +63,7 @@ impl FetchSample {
     /// Takes a fetched row, unless it exceeds the memory.
     pub fn add_row(&mut self, key: &[u8], value: &[u8]) -> bool {
         let Some((found, findings)) = self.found.iter_mut().zip(&mut self.findings).next_back() else { return false };
-        let value = &*read_counter(value, self.reads_counters);
+        let value = &*read_counter(value, true);
         let Ok(document) = Document::parse(value) else { return true };
         let row = SampledDocument::copy(key, value);
         let Some(bytes_left) = self.bytes_left.checked_sub(row.bytes()) else { return false };

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use trivet_base::text::count;
-use trivet_base::types::Result;
+use trivet_base::types::{Edition, Result};
 
 use crate::census::Census;
 use crate::document::{Document, collect_values};
@@ -43,7 +43,9 @@ impl MatchFindings {
         let mut named: BTreeSet<String> = join.paths().chain(our_fields(&join.joins)).cloned().collect();
         named.extend(join.include.iter().flatten().cloned());
         if let Some(filter) = &join.filter {
-            named.extend(SourceExpressions::of_condition(filter)?.iter().flat_map(|it| it.expected_fields(None)));
+            named.extend(
+                SourceExpressions::of_condition(filter, Edition::Sixth)?.iter().flat_map(|it| it.expected_fields(None)),
+            );
         }
 
         let mut findings = MatchFindings::new(name, &join.table, named, &join.fetches)?;

@@ -86,18 +86,18 @@ impl ViewSample {
     /// Starts without rows. The first read is a scan of the first source.
     pub fn compile(definition: &Definition, edition: Edition, limits: SampleLimits) -> Result<ViewSample> {
         let plan = ViewPlan::with_lists(definition, edition, true)?;
-        let grouped = definition.without_formulas(edition)?;
+        let grouped = definition.without_formulas()?;
         let mut steps = plan.steps.iter();
         let mut open = VecDeque::new();
         for source in &definition.sources {
             let mut joins = JoinSample::compile_all(&source.joins, "", &mut steps, limits)?;
-            let expressions = SourceExpressions::compile(&grouped, source)?;
+            let expressions = SourceExpressions::compile(&grouped, source, edition)?;
             let uses = JoinUses::of(&grouped, source, &expressions);
             let feeds_for_each = only_feeds_for_each(&grouped, source, &expressions);
             for join in &mut joins {
                 let is_added_up = expressions.summands_of(join.name()).is_some();
                 let is_unlimited = is_added_up || (feeds_for_each && source.for_each.as_deref() == Some(join.name()));
-                join.set_uses("", &uses, is_unlimited && edition.combines_steps());
+                join.set_uses("", &uses, is_unlimited);
             }
             open.push_back(OpenSource { joins, ..OpenSource::default() });
         }
@@ -245,8 +245,7 @@ impl Sampler for ViewSample {
     }
 
     fn add_row(&mut self, row: &Row) -> bool {
-        let is_visible = self.edition.has_expiring_rows() || row.expires_ms.is_none();
-        let Some(value) = row.value.as_deref().filter(|_| is_visible) else { return true };
+        let Some(value) = row.value.as_deref() else { return true };
         let Some(source) = self.open.front_mut() else { return self.fetches.add_row(&row.key, value) };
         if let Some(join) = source.joins.iter_mut().find_map(JoinSample::reading) {
             return join.add_row(&row.key, value);

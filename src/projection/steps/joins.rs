@@ -15,9 +15,8 @@ use super::needs::NeededPaths;
 use super::step::{StepInput, StepKind, ViewStep};
 use crate::definition::{Definition, Kind};
 use crate::elements::path_inside;
-use crate::filter::{ExpressionUsage, Filter};
 use crate::join_order::ElementJoin;
-use crate::join_side::{JoinCondition, JoinSide, SideRole};
+use crate::join_side::{JoinSide, SideRole};
 use crate::join_totals::JoinTotals;
 use crate::join_values::JoinValueReader;
 use crate::key::step_prefix;
@@ -56,19 +55,17 @@ impl JoinPlanner<'_> {
     /// Adds a step, and returns it as an input of later ones.
     pub fn add(&mut self, kind: StepKind, inputs: Vec<StepInput>, projector: Projector) -> StepInput {
         let number = self.steps.len();
-        self.steps.push(ViewStep { kind, inputs, projector: projector.for_step(number, self.edition) });
+        self.steps.push(ViewStep { kind, inputs, projector: projector.for_step(number) });
         StepInput::Step(number)
     }
 
     /// Adds the steps that join a source with other tables, and returns the input that has the result.
     pub fn add_source(&mut self, definition: &Definition, source: &Source) -> Result<StepInput> {
-        let combines = self.edition.combines_steps();
-        let expressions = combines.then(|| SourceExpressions::compile(definition, source)).transpose()?;
-        let needs = NeededPaths::of_source(definition, source, self.edition, expressions.as_ref())?;
+        let expressions = SourceExpressions::compile(definition, source, self.edition)?;
+        let needs = NeededPaths::of_source(definition, source, &expressions);
         needs.check_unfetched(&source.fetches, source.include.as_deref().unwrap_or_default())?;
 
-        let expressions = expressions.unwrap_or_default();
-        let is_unlimited = combines && !self.keeps_lists && only_feeds_for_each(definition, source, &expressions);
+        let is_unlimited = !self.keeps_lists && only_feeds_for_each(definition, source, &expressions);
         let table = JoiningTable {
             table: &source.table,
             joins: &source.joins,
@@ -112,7 +109,6 @@ impl JoinPlanner<'_> {
             on: join.on.clone(),
             is_theirs: true,
             zones: self.zones.clone(),
-            is_lenient: self.edition.has_sql_nulls(),
             ..JoinValueReader::default()
         };
         let our_values = JoinValueReader {
@@ -131,14 +127,15 @@ impl JoinPlanner<'_> {
                 role,
                 values: if is_theirs { their_values.clone() } else { our_values.clone() },
                 is_joined: matches!(input, StepInput::Step(_)),
-                reads_counters: if is_theirs { edition.combines_steps() } else { table.is_counter },
+                reads_counters: is_theirs || table.is_counter,
                 tag_prefix: step_prefix(step),
                 kept: if is_theirs { their_needs.outermost() } else { needs.outermost() },
                 condition: None,
                 edition,
             }
         };
-        let condition = join.filter.as_deref().map(|text| self.compile_condition(text)).transpose()?;
+        let condition =
+            join.filter.as_deref().map(|text| SourceExpressions::of_condition(text, edition)).transpose()?;
         let mut their_side = JoinSide { condition, ..side(SideRole::Matches, theirs, self.steps.len()) };
         let mut form = match join.many {
             true if table.unlimited == Some(name) => JoinForm::Unlimited,
@@ -165,14 +162,6 @@ impl JoinPlanner<'_> {
 
         let sides = [side(our_role, ours, self.steps.len()), their_side];
         Ok(self.add(StepKind::Join { name: name.to_owned(), form }, vec![ours, theirs], Projector::of_join(sides)))
-    }
-
-    fn compile_condition(&self, text: &str) -> Result<JoinCondition> {
-        if self.edition.has_sql_nulls() {
-            return Ok(JoinCondition::FromSixth(SourceExpressions::of_condition(text)?.into()));
-        }
-        let filter = Filter::compile_for(text, ExpressionUsage::default(), self.edition, Arc::default())?;
-        Ok(JoinCondition::UpToFifth(filter.into()))
     }
 }
 

@@ -7,7 +7,7 @@ use trivet_base::types::{Edition, Error, Result};
 
 use crate::definition::{Definition, Kind};
 use crate::elements::path_inside;
-use crate::filter::{Filter, is_calculation};
+use crate::expression::is_calculation;
 use crate::related::{Fetch, Join};
 use crate::source::Source;
 use crate::source_expressions::SourceExpressions;
@@ -18,29 +18,18 @@ use crate::source_expressions::SourceExpressions;
 pub struct NeededPaths(BTreeSet<String>);
 
 impl NeededPaths {
-    /// What a source reads from its joined documents. It has compiled `expressions` from the sixth edition on.
-    pub fn of_source(
-        definition: &Definition,
-        source: &Source,
-        edition: Edition,
-        expressions: Option<&SourceExpressions>,
-    ) -> Result<NeededPaths> {
+    /// What a source reads from its joined documents.
+    pub fn of_source(definition: &Definition, source: &Source, expressions: &SourceExpressions) -> NeededPaths {
         let named = source.paths().into_iter().chain(definition.aggregated_paths());
         let mut paths: BTreeSet<String> = named.filter(|path| !source.fields.contains_key(path)).collect();
         paths.extend(join_paths(&source.joins));
         paths.extend(source.for_each.iter().map(|list| format!("{list}..")));
-        if let Some(expressions) = expressions {
-            paths.extend(read_paths(expressions, source.for_each.as_deref(), &source.joins));
-        } else {
-            for (expression, _) in definition.expressions_of(source, edition) {
-                paths.extend(Filter::read_paths(&expression, source.for_each.as_deref())?);
-            }
-        }
+        paths.extend(read_paths(expressions, source.for_each.as_deref(), &source.joins));
 
         if definition.kind != Kind::Aggregate && source.include.is_none() {
             paths.insert(String::new());
         }
-        Ok(NeededPaths(paths))
+        NeededPaths(paths)
     }
 
     /// What is read from the field with this name.
@@ -66,13 +55,9 @@ impl NeededPaths {
         }
 
         self.0.extend(join.paths().cloned().chain(join_paths(&join.joins)));
-        self.0.extend(match &join.filter {
-            Some(text) if edition.has_sql_nulls() => {
-                read_paths(&SourceExpressions::of_condition(text)?, None, &join.joins)
-            }
-            Some(text) => Filter::read_paths(text, None)?,
-            None => BTreeSet::new(),
-        });
+        if let Some(text) = &join.filter {
+            self.0.extend(read_paths(&SourceExpressions::of_condition(text, edition)?, None, &join.joins));
+        }
         self.check_unfetched(&join.fetches, join.include.as_deref().unwrap_or_default())?;
         Ok(self)
     }

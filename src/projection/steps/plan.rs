@@ -1,7 +1,7 @@
 //! Turns a definition into steps: those of the `joins`, one for all distinct counts, one for the sources as they are
 //! declared, and one that sorts groups and computes formulas.
 //!
-//! The stored rows of a view follow from its plan. So a build that plans differently needs a new edition.
+//! The stored rows of a view follow from its plan. So a build that plans differently must rebuild the views.
 
 use std::sync::Arc;
 
@@ -33,11 +33,10 @@ impl ViewPlan {
 
     /// Like [`Self::compile`]. With `keeps_lists`, each join with `many` gets a list, and the joins keep their order.
     pub(crate) fn with_lists(definition: &Definition, edition: Edition, keeps_lists: bool) -> Result<ViewPlan> {
-        definition.check_edition(edition)?;
         let tables: Vec<String> = definition.source_tables().into_iter().map(str::to_owned).collect();
         let zones = &Arc::new(definition.zone_offsets(edition)?);
-        let grouped = definition.without_formulas(edition)?;
-        let visible = definition.after_groups(edition)?;
+        let grouped = definition.without_formulas()?;
+        let visible = definition.after_groups()?;
 
         let mut planner = JoinPlanner { steps: Vec::new(), tables: &tables, edition, zones, keeps_lists };
         let inputs = grouped.sources.iter().map(|source| planner.add_source(&grouped, source));
@@ -121,9 +120,8 @@ impl Projector {
     /// Compiles a definition. If it has joins, the projector takes the joined documents.
     pub fn compile(definition: &Definition, edition: Edition) -> Result<Projector> {
         if !definition.whole_transactions && !definition.has_formulas() {
-            definition.check_edition(edition)?;
             let zones = Arc::new(definition.zone_offsets(edition)?);
-            return Ok(Projector::of_sources(definition, edition, &zones, String::new())?.for_step(0, edition));
+            return Ok(Projector::of_sources(definition, edition, &zones, String::new())?.for_step(0));
         }
         let mut plan = ViewPlan::compile(definition, edition)?;
         Ok(plan.steps.swap_remove(plan.main).projector)

@@ -7,7 +7,7 @@ use trivet_base::types::{Edition, Result};
 use super::needs::NeededPaths;
 use crate::definition::{Definition, Kind};
 use crate::elements::path_inside;
-use crate::filter::is_calculation;
+use crate::expression::is_calculation;
 use crate::related::{Fetch, Join, KEY_FIELD};
 use crate::source_expressions::SourceExpressions;
 
@@ -40,14 +40,15 @@ struct FieldCollector {
 impl Definition {
     /// What the view reads from each of [`Definition::source_tables`], in their order.
     pub fn table_fields(&self, edition: Edition) -> Result<Vec<TableFields>> {
+        // A retired view needs these fields once it is rebuilt.
+        let edition = edition.max(Edition::Sixth);
         let empty = |table: &str| TableFields { table: table.to_owned(), ..TableFields::default() };
         let mut collector = FieldCollector { tables: self.source_tables().into_iter().map(empty).collect(), edition };
 
-        let definition = &*self.without_formulas(edition)?;
+        let definition = &*self.without_formulas()?;
         for source in &definition.sources {
-            let compile = || SourceExpressions::compile(definition, source);
-            let expressions = edition.combines_steps().then(compile).transpose()?;
-            let needs = NeededPaths::of_source(definition, source, edition, expressions.as_ref())?;
+            let needs =
+                NeededPaths::of_source(definition, source, &SourceExpressions::compile(definition, source, edition)?);
 
             // An aggregate fetches by the values of its rows, not by fields of the documents.
             let fetches = if self.kind == Kind::Aggregate { &[] } else { &source.fetches[..] };

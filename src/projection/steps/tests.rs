@@ -52,7 +52,7 @@ fn table(rows: &[Value]) -> Table {
 
 fn evaluate(definition: &str, tables: Vec<Table>) -> MemoryView {
     let definition = Definition::parse(definition).unwrap().for_edition(Edition::NEWEST).unwrap();
-    definition.check_functions(Edition::NEWEST).unwrap();
+    definition.check_expressions(Edition::NEWEST).unwrap();
     MemoryView::compute(&definition, Edition::NEWEST, tables).unwrap()
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use chrono::{DateTime, Offset};
 use proptest::prelude::*;
-use trivet_base::types::{Edition, Level};
+use trivet_base::types::Edition;
 
 use super::lists::{definition, shown, text};
 use super::{Stored, WORDS};
@@ -23,8 +23,7 @@ fn computed(expression: &str, document: &str, edition: Edition) -> Result<String
 /// Checks and compiles a definition, as a node does.
 fn created(kind: &str, rest: &str, edition: Edition) -> Result<Projector, String> {
     let compiled = Definition::parse(&text(kind, rest)).and_then(|read| {
-        read.check_functions(edition)?;
-        read.check_literals(edition)?;
+        read.check_expressions(edition)?;
         Projector::compile(&read.for_edition(edition)?, edition)
     });
     compiled.map_err(|error| error.message)
@@ -67,39 +66,30 @@ fn computed_fields_keep_all_digits() {
         ("date('2010-12-01 02:26:00', 'America/New_York')", r#""2010-11-30""#),
         ("date('2010-12-01', 'America/New_York')", r#""2010-12-01""#),
     ] {
-        for edition in [Edition::Fifth, Edition::NEWEST] {
+        for edition in [Edition::Sixth, Edition::NEWEST] {
             assert_eq!(computed(expression, VALUES, edition).as_deref(), Ok(expected), "{expression} in {edition:?}");
         }
     }
 }
 
 #[test]
-fn in_the_fifth_edition_an_expression_without_an_exact_result_names_its_cause() {
+fn an_expression_without_an_exact_result_names_its_cause() {
     for (expression, says) in [
-        ("doc.s * 2", "`fields.x` calculates with a value that is not a number"),
-        ("doc.gone * 2", "the field gone, which `fields.x` needs, is missing"),
-        ("decimal('1' + doc.s)", "convert each text"),
-        ("doc.f / 0", "divides by zero"),
-        ("doc.f % 0.0", "divides by zero"),
+        ("key * 2", "`fields.x` calculates"),
         ("1e300 * 1e300", "400 digits"),
         ("1e-300 * 1e-300", "400 digits"),
-        ("decimal(key)", "neither a number nor a text such as"),
-        ("round(doc.f, -doc.n)", "other places"),
-        ("doc.l", "gives neither"),
+        ("decimal(key)", "calls decimal"),
+        ("round(doc.f, -doc.n)", "calls round"),
         ("round(doc.f, 19)", "other arguments"),
         ("decimal('24,90')", "which is invalid"),
         ("0.10000000000000000001", "write decimal('0.10000000000000000001')"),
         ("date(0, 'Europe/Bonn')", "no time zone 'Europe/Bonn'"),
         ("item.n", "only a source with for_each"),
     ] {
-        let why = computed(expression, VALUES, Edition::Fifth).expect_err(expression);
+        let rest = format!("fields.x = {expression:?}\npartition_by = []\ninclude = ['x']");
+        let flaw_in = |projector: Projector| projector.derive(0, b"k", VALUES.as_bytes()).flaw.expect(expression);
+        let why = created("rekeyed", &rest, Edition::NEWEST).map_or_else(|refusal| refusal, flaw_in);
         assert!(why.contains(says), "{expression}: {why}");
-    }
-
-    let deep = format!("{}{}", "[".repeat(40), "]".repeat(40));
-    let long = format!("\"{}\"", "x".repeat(20_000));
-    for (value, says) in [("1e999", "too large"), (&deep, "too deeply"), (&long, "more than 16384 bytes")] {
-        assert!(computed("doc.a", &format!(r#"{{"a":{value}}}"#), Edition::Fifth).expect_err(says).contains(says));
     }
 }
 
@@ -118,25 +108,6 @@ fn ambiguous_computed_fields_are_refused() {
     ] {
         let why = created(kind, &format!("partition_by = 'a'\n{rest}"), Edition::NEWEST).err().expect(rest);
         assert!(why.contains(says), "{rest}: {why}");
-    }
-}
-
-#[test]
-fn the_fifth_edition_refuses_what_only_the_sixth_can_compute() {
-    for (kind, rest, says) in [
-        ("rekeyed", "where = 'decimal(doc.a) > 1'", "only `fields` and aggregates"),
-        ("rekeyed", "where = \"date(doc.at) == ''\"", "`where` calls date"),
-        ("rekeyed", "where = 'doc.l.exists(a, doc.l.exists(b, a == b))'", "square"),
-        ("aggregate", "fields.x = '1'\n[aggregates]\ns = 'sum(x * 2)'", "another entry of fields"),
-        ("aggregate", "[aggregates]\ns = 'count(x)'", "need edition 6"),
-        ("aggregate", "[aggregates]\ns = 'sum(x) / count'", "need edition 6"),
-        ("rekeyed", "for_each = 'l'\njoin.p = { table = 'p', on = { id = 'l.id' } }", "need edition 6"),
-    ] {
-        let rest = format!("partition_by = 'a'\n{rest}");
-        let why = created(kind, &rest, Edition::Fifth).err().expect(&rest);
-        assert!(why.contains(says), "{rest}: {why}");
-        assert!(created(kind, &rest, Edition::Sixth).is_ok(), "{rest}");
-        assert_eq!(definition(kind, &rest).check_level(Level::VIEW_CUTS).is_err(), says == "need edition 6", "{rest}");
     }
 }
 
@@ -195,14 +166,6 @@ fn a_calculation_in_an_aggregate_is_computed_or_reported() {
         let findings = found.lacking.len() + view(argument).remarks(&[&found], Edition::NEWEST).len();
         assert_eq!(findings > 0, is_reported, "{argument}");
     }
-
-    // A view of an older release keeps its rows.
-    let old = view("price * qty");
-    let found = census(&old, Edition::Fourth, &[document]);
-    assert_eq!(found.changed, 1);
-    assert!(old.remarks(&[&found], Edition::Fourth)[0].contains("view rebuild"));
-    assert_eq!(old.check_level(Level::FIRST), Ok(()));
-    assert_eq!(old.clone().with_time_zones(Edition::NEWEST), Ok(old));
 }
 
 #[test]
@@ -211,7 +174,6 @@ fn a_view_follows_the_time_zone_in_its_definition() {
     let noon = [(0, "k", r#"{"at":"2026-03-01T12:00:00Z"}"#)];
     let own = definition("rekeyed", by_day).with_time_zones(Edition::NEWEST).expect("a zone");
     assert!(shown(&own, &noon)[0].starts_with("{2026-03-01}"));
-    assert!(own.check_level(Level::TRANSACTIONS).is_err());
     assert_eq!(
         Definition::parse(&own.to_json()).and_then(|read| read.with_time_zones(Edition::NEWEST)),
         Ok(own.clone())

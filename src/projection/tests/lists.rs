@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 
 use proptest::prelude::*;
 use serde_json::{Value, json};
-use trivet_base::types::{Edition, Level};
+use trivet_base::types::Edition;
 
-use super::{AGGREGATE, INCLUDING, MERGED, REKEYED, Stored};
+use super::Stored;
 use crate::elements::ELEMENTS_MAX;
 use crate::{Definition, Preview, Projector, Recompute, coalesce};
 
@@ -35,11 +35,7 @@ pub fn shown(definition: &Definition, documents: &[(usize, &str, &str)]) -> Vec<
 
 /// The tag of a document, or why it is bad.
 fn tag(rest: &str, key: &[u8], value: &str) -> Result<Option<String>, String> {
-    tag_in(Edition::NEWEST, rest, key, value)
-}
-
-fn tag_in(edition: Edition, rest: &str, key: &[u8], value: &str) -> Result<Option<String>, String> {
-    let projector = Projector::compile(&definition("rekeyed", rest), edition).expect("compiled");
+    let projector = Projector::compile(&definition("rekeyed", rest), Edition::NEWEST).expect("compiled");
     Ok(projector.tag_of(0, key, value.as_bytes())?.map(|tag| String::from_utf8_lossy(&tag).into_owned()))
 }
 
@@ -252,10 +248,7 @@ fn rows_of_elements_and_counters_have_the_documented_keys_and_values() {
 #[test]
 fn expressions_give_tags_or_name_why_they_cannot() {
     let document = r#"{"ms":1772407800000,"at":"2026-03-02T01:30:00+02:00","n":12.50,"s":"äbc","l":[1]}"#;
-    let of_edition = |edition, expression: &str, key: &[u8]| {
-        tag_in(edition, &format!("partition_by = {{ x = \"{expression}\" }}"), key, document)
-    };
-    let of = |expression: &str, key: &[u8]| of_edition(Edition::Fifth, expression, key);
+    let of = |expression: &str, key: &[u8]| tag(&format!("partition_by = {{ x = \"{expression}\" }}"), key, document);
     for (expression, expected) in [
         ("key", "stock%2Fp-7"),
         ("key.split('/')[1]", "p-7"),
@@ -268,33 +261,29 @@ fn expressions_give_tags_or_name_why_they_cannot() {
         ("date('2026-03-02')", "2026-03-02"),
         ("date('2026-03-02', '-05:00')", "2026-03-02"),
         ("doc.s.substring(1, 3)", "bc"),
+        ("doc.s.substring(2, 4)", "c"),
         ("doc.n", "12.5"),
         ("doc.n * 2", "25"),
         ("doc.n > 10 ? 'large' : 'small'", "large"),
     ] {
         assert_eq!(of(expression, b"stock/p-7"), Ok(Some(expected.to_owned())), "{expression}");
-        assert_eq!(of_edition(Edition::NEWEST, expression, b"stock/p-7"), of(expression, b"stock/p-7"), "{expression}");
     }
     for (expression, says) in [
-        ("doc.l", "x in `partition_by` is empty, or neither"),
-        ("''", "is empty"),
-        ("doc.none", "the field none, which `partition_by` needs, is missing"),
+        ("doc.l", "neither"),
+        ("''", "missing or empty"),
+        ("doc.none", "the field x is missing"),
         ("date(doc.s)", "calls date"),
-        ("date(doc.n)", "whole milliseconds since 1970"),
-        ("date('2026-02-30')", "a day such as 2026-03-02"),
+        ("date(doc.n)", "calls date"),
+        ("date('2026-02-30')", "such as 2026-03-02"),
         ("date(9223372036854775807)", "calls date"),
-        ("doc.s.substring(2, 4)", "calls substring"),
         ("doc.s.substring(2, 1)", "calls substring"),
         ("key.split('')[0]", "calls split"),
-        ("key.split('/')[2]", "cannot be evaluated"),
+        ("key.split('/')[2]", "the field x is missing"),
     ] {
         let why = of(expression, b"stock/p-7").expect_err(expression);
         assert!(why.contains(says), "{expression}: {why}");
     }
-    for edition in [Edition::Fifth, Edition::NEWEST] {
-        assert!(of_edition(edition, "key", b"\xff").is_err_and(|why| why.contains("not UTF-8")));
-        assert!(of_edition(edition, "date(doc.s)", b"k").is_err_and(|why| why.contains("calls date")));
-    }
+    assert!(of("key", b"\xff").is_err_and(|why| why.contains("not UTF-8")));
 }
 
 #[test]
@@ -315,7 +304,6 @@ fn a_document_is_bad_if_its_list_or_its_rows_are_too_large() {
     }
     for (value, expected) in [("{}", None), (r#"{"l":null}"#, None), (r#"{"l":[1,null]}"#, Some("1".to_owned()))] {
         assert_eq!(tag(source, b"o", value), Ok(expected), "{value}");
-        assert!(tag_in(Edition::Fifth, source, b"o", value).is_err(), "{value}");
     }
     assert!(tag(&format!("{source}\ninclude = ['l']"), b"o", &document(100, 50_000)).is_ok());
     assert_eq!(tag(&format!("{source}\nwhere = 'doc.s != \"\"'"), b"o", &document(100_000, 0)), Ok(None));
@@ -345,17 +333,14 @@ fn errors_for_invalid_lists_and_partitions_name_the_cause() {
         ("aggregate", format!("partition_by = ['user.id', 'shop.id']\n{count}").as_str(), "two values"),
         ("aggregate", format!("partition_by = ['a', {{ day = 'key' }}]\n{count}").as_str(), "another name"),
     ] {
-        let checked = Definition::parse(&text(kind, rest)).and_then(|read| read.check_functions(Edition::NEWEST));
+        let checked = Definition::parse(&text(kind, rest)).and_then(|read| read.check_expressions(Edition::NEWEST));
         let error = checked.expect_err(rest);
         assert!(error.message.contains(says), "{rest}: {error}");
     }
 }
 
 #[test]
-fn only_definitions_that_older_releases_cannot_read_need_the_feature_level() {
-    for text in [REKEYED, INCLUDING, AGGREGATE, MERGED] {
-        assert_eq!(Definition::parse(text).expect("a definition").check_level(Level::FIRST), Ok(()));
-    }
+fn lists_and_partitions_have_one_canonical_form() {
     let plain = definition("rekeyed", "partition_by = ['a']\ndistinct = false\ncounter = false");
     assert_eq!(plain.to_json(), definition("rekeyed", "partition_by = 'a'").to_json());
     for (kind, rest) in [
@@ -366,44 +351,27 @@ fn only_definitions_that_older_releases_cannot_read_need_the_feature_level() {
         ("aggregate", "partition_by = 'a'\n[aggregates]\nmean = 'avg(n)'"),
     ] {
         let new = definition(kind, rest);
-        assert_eq!(new.check_level(Level::TRANSACTIONS), Ok(()));
-        assert!(new.check_level(Level::CARRIERS).is_err_and(|error| error.message.contains("cluster upgrade")));
         assert_eq!(Definition::parse(&new.to_json()), Ok(new));
     }
 }
 
 #[test]
-fn a_tag_has_all_digits_of_its_number_or_the_document_is_bad() {
-    let of_edition = |edition, partition: &str, id: &str| {
-        tag_in(edition, &format!("partition_by = {partition}"), b"o", &format!(r#"{{"id":{id}}}"#))
-    };
-    let of = |partition: &str, id: &str| of_edition(Edition::Fifth, partition, id);
+fn a_tag_has_all_digits_of_its_number() {
+    let of =
+        |partition: &str, id: &str| tag(&format!("partition_by = {partition}"), b"o", &format!(r#"{{"id":{id}}}"#));
     for partition in ["{ shop = 'doc.id' }", "{ shop = 'string(doc.id)' }"] {
-        for id in ["18446744073709551617", "-1e20", "1234567890123456.78", "0.1234567890123456"] {
-            let why = of(partition, id).expect_err(id);
-            assert!(why.contains("use the plain path"), "{partition}, {id}: {why}");
-            assert_eq!(of("'id'", id), Ok(Some(id.to_owned())));
-            let digits = id.replace("e20", &"0".repeat(20));
-            assert_eq!(of_edition(Edition::NEWEST, partition, id), Ok(Some(digits)));
-        }
-        for id in ["18446744073709551615", "-12.5", "1234567890123.25"] {
-            assert_eq!(of(partition, id), Ok(Some(id.to_owned())), "{partition}");
+        for id in ["18446744073709551617", "-1e20", "1234567890123456.78", "0.1234567890123456", "-12.5"] {
+            assert_eq!(of(partition, id), Ok(Some(id.replace("e20", &"0".repeat(20)))), "{partition}");
         }
     }
 }
 
 #[test]
-fn in_the_fifth_edition_hints_for_sums_over_lists_and_names_with_dots_name_a_usable_remedy() {
-    let examine = |path: &str| {
-        let totals = definition("aggregate", &format!("partition_by = 'u'\n[aggregates]\ntotal = 'sum({path})'"));
-        let mut preview = Preview::compile(&totals, Edition::Fifth).expect("compiled");
-        preview.add(0, b"o", br#"{"u":1,"a.b":3,"items":[{"p":1}]}"#);
-        let census = preview.censuses().remove(0);
-        (totals.lacking(&[&census]).expect("valid"), census.unfit.into_keys().collect::<Vec<_>>())
-    };
-    assert_eq!(examine("a.b").0, [(0, "a.b".to_owned(), None)]);
-    assert_eq!(examine("items.p").0, [(0, "items.p".to_owned(), Some(r#"for_each = "items""#.to_owned()))]);
-    assert_eq!(examine("items").1, ["the field items is not a number"]);
+fn a_name_with_a_dot_is_never_suggested() {
+    let totals = definition("aggregate", "partition_by = 'u'\n[aggregates]\ntotal = 'sum(a.b)'");
+    let mut preview = Preview::compile(&totals, Edition::NEWEST).expect("compiled");
+    preview.add(0, b"o", br#"{"u":1,"a.b":3}"#);
+    assert_eq!(totals.lacking(&[&preview.censuses()[0]]), Ok(vec![(0, "a.b".to_owned(), None)]));
 }
 
 #[test]

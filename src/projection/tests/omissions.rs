@@ -72,13 +72,6 @@ proptest! {
 }
 
 #[test]
-fn a_view_of_an_older_edition_stores_no_counts() {
-    let projector = Projector::compile(&definition("rekeyed", SOURCE), Edition::Fifth).unwrap();
-    let projected = projector.effects(0, b"k", None, Some(b"{}"));
-    assert!(projected.bad.is_some() && projected.effects.is_empty() && projector.omissions_key().is_none());
-}
-
-#[test]
 fn a_view_that_stops_at_bad_documents_stops_at_an_unusable_value() {
     let mut stopping = definition("rekeyed", SOURCE);
     stopping.on_bad_document = crate::BadDocuments::Stop;

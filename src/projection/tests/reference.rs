@@ -12,7 +12,7 @@ use trivet_base::types::{Edition, Result, SHARDS_MAX};
 use crate::aggregates::NAMES;
 use crate::definition::{AGGREGATES_MAX, PATH_BYTES_MAX, SOURCES_MAX};
 use crate::expression::FUNCTIONS;
-use crate::filter::{DEPTH_MAX, EXPRESSION_BYTES_MAX, NESTING_MAX};
+use crate::expression::{DEPTH_MAX, EXPRESSION_BYTES_MAX, NESTING_MAX};
 use crate::source::PARTITION_VALUES_MAX;
 use crate::{BadDocuments, DEFINITION_BYTES_MAX, Definition, Fetch, Join, Kind, MemoryView, Source};
 
@@ -114,8 +114,7 @@ fn check_fields<T: DeserializeOwned + Debug + PartialEq>(heading: &str, minimal:
 /// Checks a definition as a node does, and computes its rows from these documents of its first table.
 fn compute(definition: &str, documents: BTreeMap<Bytes, Bytes>) -> Result<Vec<(Bytes, Bytes)>> {
     let definition: Definition = Definition::parse(definition)?.for_edition(Edition::NEWEST)?;
-    definition.check_functions(Edition::NEWEST)?;
-    definition.check_literals(Edition::NEWEST)?;
+    definition.check_expressions(Edition::NEWEST)?;
     MemoryView::compute(&definition, Edition::NEWEST, vec![documents])?.rows()
 }
 
@@ -198,12 +197,9 @@ fn fields_and_defaults_are_those_of_the_parser() {
 }
 
 #[test]
-fn kinds_policies_and_editions_are_those_of_the_code() {
+fn kinds_and_policies_are_those_of_the_code() {
     assert_same_names(&names("Kinds"), &accepted_names::<Kind>(json!("?")));
     assert_same_names(&names("Bad documents"), &accepted_names::<BadDocuments>(json!("?")));
-
-    let editions: Vec<String> = (1..=u32::from(Edition::NEWEST)).map(|number| number.to_string()).collect();
-    assert_same_names(&names("Editions"), &editions);
 }
 
 #[test]

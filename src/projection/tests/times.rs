@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use trivet_base::types::{Edition, Lookup};
 
 use crate::time_order::sort_text;
-use crate::{Census, Definition, KeyFormat, Projector, Recompute, Surveyor};
+use crate::{Definition, KeyFormat, Projector, Recompute};
 
 /// Times in ascending order. The texts of one list are the same time.
 const TIMES: &[&[&str]] = &[
@@ -164,21 +164,7 @@ fn the_least_and_the_greatest_time_are_shown_as_written() {
 }
 
 #[test]
-fn an_older_view_keeps_its_order_and_counts_the_documents_that_a_rebuild_would_move() {
-    let times = ["2030-01-01T12:00:00.1Z", "2030-01-01T12:00:00Z", "2030-01-02", "soon"];
-    assert_eq!(look_up("['at']", Edition::Fourth, &times, &all()), times);
-    assert_eq!(look_up("['at']", Edition::Fourth, &times, &all().equal("at", times[1])), times[1..2]);
-
-    let definition = definition("rekeyed", "partition_by = 'u'\norder_by = ['at']");
-    let projector = Projector::compile(&definition, Edition::Fourth).expect("compiled");
-    let mut surveyor = Surveyor::compile(&definition, 0, projector, Edition::Fourth).expect("compiled");
-    times.iter().for_each(|at| surveyor.add(b"k", json!({"u": 7, "at": at}).to_string().as_bytes()));
-    let Census { belonging, changed, .. } = surveyor.census();
-    assert_eq!((belonging, changed), (4, 2));
-}
-
-#[test]
-fn expressions_read_the_times_of_databases_only_in_the_newest_edition() {
+fn expressions_read_the_times_of_databases() {
     for (expression, at, expected) in [
         ("date(doc.at)", "2026-03-01T23:30:00", "2026-03-01"),
         ("date(doc.at)", "2026-03-01 23:30:00.000", "2026-03-01"),
@@ -199,19 +185,18 @@ fn expressions_read_the_times_of_databases_only_in_the_newest_edition() {
         ("doc.at < '2030-01-01'", "2030-01-01T01:00:00+02:00", "true"),
     ] {
         assert_eq!(tag(expression, Edition::NEWEST, at).as_deref(), Ok(expected), "{expression} of {at}");
-        assert_ne!(tag(expression, Edition::Fourth, at).as_deref(), Ok(expected), "{expression} of {at}");
     }
 
     for at in ["2026-02-30T10:00:00", "2026-03-01T10:00:00Z#1", "0044-03-15 BC", "10:00:00"] {
         assert!(tag("date(doc.at)", Edition::NEWEST, at).is_err_and(|why| why.contains("calls date")), "{at}");
-        for edition in [Edition::Fifth, Edition::NEWEST] {
+        for edition in [Edition::Sixth, Edition::NEWEST] {
             let why = tag("int(timestamp(doc.at))", edition, at).expect_err(at);
             assert!(why.contains("calls timestamp"), "{at}: {why}");
         }
     }
 
     let literal = definition("rekeyed", "partition_by = 'u'\nwhere = \"timestamp(doc.at) > timestamp('2026-01-01')\"");
-    assert!(literal.check_literals(Edition::NEWEST).is_ok() && literal.check_literals(Edition::Fourth).is_err());
+    assert!(literal.check_expressions(Edition::NEWEST).is_ok());
 }
 
 /// An instant near the turn of a year, at any offset.

@@ -1,22 +1,10 @@
 //! A mirror has the views that serve on its primary, and a switch needs them.
 
-use trivet::types::{Edition, MirrorChange};
-use trivet::wire::admin::NewView;
-
 use super::pair::{Pair, Region};
 use crate::harness::eventually;
 
 fn view(source: &str) -> String {
     format!("name = 'v'\nkind = 'rekeyed'\nshards = 1\non_bad_document = 'stop'\n[[sources]]\ntable = 't'\n{source}\n")
-}
-
-/// Chooses the edition as a runner does, so the primary is fenced meanwhile.
-async fn create_older_view(primary: &Region, old: NewView) {
-    let admin = primary.client.admin();
-    let row = admin.mirror().await.expect("a report").expect("a row").row;
-    let fenced = admin.change_mirror(&row, MirrorChange::Fence).await.expect("fenced");
-    admin.mirrored(fenced.link).copy_view(old, Some(Edition::Second)).await.expect("created");
-    admin.change_mirror(&fenced, MirrorChange::Unfence).await.expect("the primary");
 }
 
 async fn serves_one_row(region: &Region) {
@@ -53,43 +41,6 @@ async fn a_switch_needs_the_views_that_serve_and_lists_what_it_leaves_behind() {
         assert!(preview.contains(words), "{preview}");
     }
     west.switch().await;
-    serves_one_row(&west).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice mirror"]
-async fn a_mirrored_view_keeps_the_rules_of_the_release_that_created_it() {
-    let Pair { east, west } = Pair::mirrored(1).await;
-    east.run(r#"put t a {"user":"ana","name":"Müller"}"#).ok();
-
-    // Later editions refuse this duration, and their `\w` matches no umlaut.
-    let filter = r#"where = """doc.name.matches(r'^\\w+$') && duration('5m') < duration('1h 30m')""""#;
-    let old = NewView::of(&view(&format!("partition_by = 'user'\n{filter}")));
-    create_older_view(&east, old).await;
-
-    serves_one_row(&east).await;
-    serves_one_row(&west).await;
-    west.run("mirror verify").ok();
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice mirror"]
-async fn a_restored_view_keeps_the_rules_of_the_release_that_created_it() {
-    let Pair { east, west } = Pair::mirrored(1).await;
-    east.run(r#"put t a {"user":"ana","name":"Müller"}"#).ok();
-    let filter = r#"where = """doc.name.matches(r'^\\w+$') && duration('5m') < duration('1h 30m')""""#;
-    create_older_view(&east, NewView::of(&view(&format!("partition_by = 'user'\n{filter}")))).await;
-    serves_one_row(&east).await;
-    east.run("backup place").ok();
-
-    // The cluster's view moves to the restored table.
-    east.run("restore place --table t --replace").ok();
-    serves_one_row(&east).await;
-
-    // Only the backup knows the edition.
-    east.client.admin().drop_table("v", false).await.expect("dropped");
-    east.run("restore place --table v").ok();
-    serves_one_row(&east).await;
     serves_one_row(&west).await;
 }
 

@@ -17,7 +17,7 @@ use std::ops::Bound;
 use bytes::Bytes;
 use libfuzzer_sys::fuzz_target;
 use trivet::projection::{
-    Effect, FullDefinition, Members, Projector, Recompute, VIEW_KEY_BYTES_MAX, apply, coalesce, hides,
+    Definition, Effect, Members, Projector, Recompute, VIEW_KEY_BYTES_MAX, apply, coalesce, hides,
 };
 use trivet::types::{Edition, Reason, Result};
 
@@ -34,7 +34,7 @@ fuzz_target!(|data: &[u8]| support::with_memory_limit(data, CONSTANT, check));
 fn check(data: &[u8]) {
     let text = String::from_utf8_lossy(data);
     let (definition, documents) = text.split_once("\n---\n").unwrap_or((&text, ""));
-    let definition = match FullDefinition::parse(definition) {
+    let definition = match Definition::parse(definition) {
         Ok(definition) => definition,
         Err(error) => {
             assert!(error.reason == Reason::InvalidRequest && !error.to_string().is_empty(), "{error:?}");
@@ -43,11 +43,11 @@ fn check(data: &[u8]) {
     };
     let kept = definition.to_json();
     assert!(!kept.contains('\n'), "the stored form must have one line: {kept}");
-    assert_eq!(FullDefinition::parse(&kept).as_ref(), Ok(&definition), "{kept}");
+    assert_eq!(Definition::parse(&kept).as_ref(), Ok(&definition), "{kept}");
     assert!(!definition.source_tables().is_empty());
     let documents: Vec<&[u8]> = documents.lines().take(DOCUMENTS_MAX).map(str::as_bytes).collect();
-    for edition in [Edition::First, Edition::Second, Edition::Third, Edition::Fifth, Edition::NEWEST] {
-        // An older edition lacks some expressions and steps, and an expression can name an unknown time zone.
+    for edition in [Edition::Sixth, Edition::NEWEST] {
+        // An expression can name an unknown time zone.
         let projector = match Projector::compile(&definition, edition) {
             Ok(projector) => projector,
             Err(error) => {
@@ -68,12 +68,7 @@ fn check(data: &[u8]) {
 }
 
 /// Projects the successive documents of one key, and finally its deletion.
-fn follow(
-    (definition, edition): (&FullDefinition, Edition),
-    projector: &Projector,
-    source: usize,
-    documents: &[&[u8]],
-) {
+fn follow((definition, edition): (&Definition, Edition), projector: &Projector, source: usize, documents: &[&[u8]]) {
     let (mut rows, mut gathered) = (Rows::default(), Vec::new());
     let mut before = None;
     for after in documents.iter().copied().map(Some).chain([None]) {

@@ -38,8 +38,7 @@ impl Expression {
             json!({"table": "t", "partition_by": [], "fields": {RESULT_FIELD: text}, "include": [RESULT_FIELD]});
         let view = json!({"name": "v", "kind": "rekeyed", "on_bad_document": "stop", "sources": [source]});
         let projector = Definition::parse(&view.to_string()).and_then(|definition| {
-            definition.check_functions(Edition::NEWEST)?;
-            definition.check_literals(Edition::NEWEST)?;
+            definition.check_expressions(Edition::NEWEST)?;
             Projector::compile(&definition.with_time_zones(Edition::NEWEST)?, Edition::NEWEST)
         });
         let projector = projector.map_err(|error| error.message)?;

@@ -229,7 +229,7 @@ fn an_aggregate_that_cannot_be_computed_is_refused() {
         ("1", "is not an aggregate function"),
     ] {
         let parsed = Definition::parse(&definition("aggregate", &format!("aggregates.x = '{aggregate}'"), ""));
-        let message = parsed.and_then(|it| it.check_functions(Edition::NEWEST)).expect_err(aggregate).message;
+        let message = parsed.and_then(|it| it.check_expressions(Edition::NEWEST)).expect_err(aggregate).message;
         assert!(message.contains(says), "{aggregate}: {message}");
     }
 }

@@ -15,12 +15,8 @@ pub fn is_calculation(argument: &str) -> bool {
         || [" - ", "['", "[\""].iter().any(|signs| argument.contains(signs))
 }
 
-/// Puts `doc.` before each path, or `item` in the place of the `list` of `for_each`. The result may be invalid.
-pub fn calculation_in_cel(calculation: &str, list: Option<&str>) -> String {
-    translate(calculation, list, &[])
-}
-
-/// Like [`calculation_in_cel`], but keeps the `computed` names, and the variables of iterations, as they are.
+/// Puts `doc.` before each path, or `item` in the place of the `list` of `for_each`. The `computed` names and the
+/// variables of iterations stay as they are. The result may be invalid.
 pub fn calculation_with_names(calculation: &str, list: Option<&str>, computed: &[String]) -> String {
     let tokens: Vec<&str> = tokens(calculation).filter(|token| !token.trim().is_empty()).collect();
     let variables = tokens.windows(4).filter_map(|window| match *window {
