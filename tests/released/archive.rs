@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use tokio::net::TcpSocket;
 
 use crate::dialogue::ask;
-use crate::harness::{Cluster, finish};
+use crate::harness::{Cluster, binary_path, finish};
 use crate::record::records;
 
 /// The stored nodes know each other by these ports of 127.44.7.1 to 127.44.7.3.
@@ -19,6 +19,10 @@ const HTTP: u16 = 7711;
 const TURN: (&str, u16) = ("127.44.7.1", 7610);
 /// Time limit for the tests whose turn comes first.
 const TURN_WITHIN: Duration = Duration::from_secs(10 * 60);
+
+/// With the default timers, unoptimised nodes on a busy machine cannot keep the leaders of dozens of Raft groups.
+const SLOW_TIMERS: [&str; 3] =
+    ["timers.heartbeat_ms=1000", "timers.election_min_ms=2000", "timers.election_max_ms=4000"];
 
 /// Nodes with the addresses of the stored ones.
 pub struct Stored {
@@ -61,6 +65,15 @@ impl Stored {
     pub fn run_script(&self, script: &str, argument: &str) {
         let said = ask(&self.cluster, &format!("'{}' {argument} 2>&1", records().join(script).display()));
         assert!(!said.lines().last().is_some_and(|line| line.starts_with("exit ")), "{said}");
+    }
+
+    /// Gives the nodes [`SLOW_TIMERS`] if they are cargo's unoptimised binary.
+    pub fn slow_down_timers(&mut self) {
+        if binary_path() == Path::new(env!("CARGO_BIN_EXE_trivet")) {
+            for id in self.cluster.ids() {
+                self.cluster.node_mut(id).settings.extend(SLOW_TIMERS.map(String::from));
+            }
+        }
     }
 
     /// Starts all nodes, without waiting for them.

@@ -1,14 +1,20 @@
 //! Recorded dialogues: each command follows `$ `, and the release's response follows the command.
 //!
 //! A later build must respond with every field of the recorded response. It may add fields and change their order.
+//!
+//! At the newest feature level, an answer may differ only if the changelog explains it. The file `NAME.changed.txt` has
+//! these commands of the dialogue `NAME.txt`, in the same order, with their new answers. Before each of them, a line that
+//! begins with `# ` quotes the changelog.
 
 use std::fmt::Write as _;
 use std::path::Path;
 
 use serde_json::{Deserializer, Value};
+use trivet_base::types::Level;
 
-use crate::harness::{Cluster, binary_path, finish, run};
-use crate::record::{name, read, recording, records};
+use crate::harness::{Cluster, binary_path, finish, root, run};
+use crate::levels::marked_level;
+use crate::record::{name, read, recording, records, releases};
 
 /// Fields that depend on the responding node or on the state of the cluster. They are not compared.
 const MOVING: [&str; 3] = ["header", "shards", "lags"];
@@ -33,6 +39,30 @@ fn parse(text: &str) -> Vec<Exchange> {
     dialogue
 }
 
+/// Parses the changed answers of a dialogue. Returns each with its quote from the changelog.
+fn parse_changes(text: &str) -> Vec<(String, Exchange)> {
+    let parse_one = |entry: &str| {
+        let (quote, exchange) = entry.split_once('\n').expect("a command follows the quote");
+        let mut exchanges = parse(exchange);
+        assert_eq!(exchanges.len(), 1, "each changed answer needs a quote of its own: {entry}");
+        (quote.to_owned(), exchanges.remove(0))
+    };
+    assert!(text.starts_with("# "), "changed answers begin with a quote from the changelog");
+    format!("\n{text}").split("\n# ").skip(1).map(parse_one).collect()
+}
+
+/// Replaces the answers that the changelog explains.
+fn apply_changes(dialogue: &mut [Exchange], changes: Vec<(String, Exchange)>) {
+    let mut rest = dialogue.iter_mut();
+    for (_, changed) in changes {
+        let command = &changed.command;
+        let found = rest.find(|exchange| exchange.command == *command);
+        let exchange = found.unwrap_or_else(|| panic!("the rest of the dialogue lacks the changed command {command}"));
+        assert!(difference(&exchange.answer, &changed.answer).is_some(), "the answer has not changed: {command}");
+        exchange.answer = changed.answer;
+    }
+}
+
 /// Formats a dialogue as it is recorded.
 fn print(dialogue: &[Exchange]) -> String {
     dialogue.iter().map(|exchange| format!("$ {}\n{}", exchange.command, exchange.answer)).collect()
@@ -42,13 +72,18 @@ fn print(dialogue: &[Exchange]) -> String {
 /// recorded, stores the responses instead.
 pub fn converse(cluster: &Cluster, release: &Path, file: &str) -> Vec<String> {
     let mut dialogue = parse(&read(release, file));
+    let changed = Path::new(file).with_extension("changed.txt").display().to_string();
+    if release.join(&changed).exists() && marked_level(cluster.node(1)) == Level::NEWEST {
+        apply_changes(&mut dialogue, parse_changes(&read(release, &changed)));
+    }
+
     let mut differences = Vec::new();
     for exchange in &mut dialogue {
         let answer = ask(cluster, &exchange.command);
         if recording().is_some() {
             exchange.answer = answer;
         } else if let Some(difference) = difference(&exchange.answer, &answer) {
-            differences.push(format!("$ {}\n    {difference}", exchange.command));
+            differences.push(format!("$ {}\n    {difference}\n{answer}", exchange.command));
         }
     }
     if recording().is_some() {
@@ -122,6 +157,26 @@ fn between(recorded: &Value, now: &Value, at: String) -> Option<String> {
         }
         _ => (recorded != now).then(|| format!("{at} is {now} instead of {recorded}")),
     }
+}
+
+#[test]
+fn the_changelog_explains_every_changed_answer() {
+    let words = |text: &str| Vec::from_iter(text.split_whitespace()).join(" ");
+    let changelog = words(&read(root(), "CHANGELOG.md"));
+    let mut explained = 0;
+    for release in releases() {
+        for entry in std::fs::read_dir(&release).expect("a record can be read") {
+            let file = entry.expect("an entry").file_name().to_string_lossy().into_owned();
+            let Some(dialogue) = file.strip_suffix(".changed.txt") else { continue };
+            let changes = parse_changes(&read(&release, &file));
+            for (quote, _) in &changes {
+                assert!(changelog.contains(&words(quote)), "CHANGELOG.md lacks {quote:?}, which {file} quotes");
+            }
+            explained += changes.len();
+            apply_changes(&mut parse(&read(&release, &format!("{dialogue}.txt"))), changes);
+        }
+    }
+    assert!(explained > 0, "no changed answer was found");
 }
 
 #[test]

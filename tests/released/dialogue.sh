@@ -3,27 +3,39 @@
 # shellcheck source=/dev/null
 . "${BASH_SOURCE[0]%/*}/words"
 
-# A busy machine must not change an answer, so calls have a long deadline, and the status waits for elections.
-trivet() {
-  if [ "$*" = 'view list -o json' ]; then
-    examined_views
-    return
-  fi
-  if [ "$*" = 'cluster status -o json' ]; then set -- "$@" --wait 60s; fi
-  command trivet --deadline=60s "$@"
+# A busy machine must not change an answer, so calls have a long deadline.
+trivet() { command trivet --deadline=60s "$@"; }
+
+# Repeats a command until it succeeds, for at most four minutes. Then shows its last output.
+await() {
+  local said end=$((SECONDS + 240))
+  until said=$("$@" 2>&1); do
+    ((SECONDS < end)) || { echo "still failing: $*: $said" && return 1; }
+    sleep 0.5
+  done
 }
 
-# Lists the views once all their documents are examined, or after a minute. Nodes examine for half a second in each call,
-# and keep their results.
-examined_views() {
-  local views end=$((SECONDS + 60))
-  while true; do
-    views=$(command trivet --deadline=60s view list -o json) || return
-    if [[ $views != *'"complete":false'* ]] || ((SECONDS >= end)); then break; fi
-    sleep 0.1
-  done
-  printf '%s\n' "$views"
+# Waits until the cluster serves, and no view is being rebuilt or waits for that.
+await_views() { await views_are_built; }
+views_are_built() {
+  local views
+  views=$(trivet view list -o jsonl) || return
+  ! grep -E '^\{"name":"[^"]*\.next"|"changed_rows":null' <<<"$views"
 }
+
+# Waits until all shards of these tables are guests of carriers.
+await_carriers() { for table in "$@"; do await is_carried "$table"; done; }
+is_carried() { trivet shard list "$1" -o json | { ! grep '"carrier":null'; }; }
+
+# Whether a view of a table is local in all shards: has_local_view TABLE VIEW.
+has_local_view() { trivet table describe "$1" | grep "local views: .*$2"; }
+
+# The following filters remove what a rebuild of a view may change: the versions of its rows, its id and its place in
+# lists, and the numbers of its hidden rows.
+unversioned() { sed -E 's/"version":"[0-9]*",//; s/"time":"[^"]*",//'; }
+verdict() { sed -E 's/("equal":[a-z]*).*/\1}/'; }
+tables() { sed -E '/"view":true/s/"id":[0-9]*,//; s/,"shards":\[.*\]\}\]//' | sort; }
+definitions() { sed -E 's/,"lags":.*,"definition":/,"definition":/; s/,"table":\{"id".*/}/' | sort; }
 
 # Replaces the versions and expiry times of new writes in the JSON on the standard input.
 timeless() { sed -E 's/[0-9]{13,}/0/g'; }

@@ -38,9 +38,16 @@ pub fn releases_with(file: &str) -> Vec<PathBuf> {
     found
 }
 
-/// Directory of the release with the highest version.
+/// Directory of the previous release, which has the highest version.
 pub fn newest() -> PathBuf {
     releases().pop().expect("a release")
+}
+
+/// Directories of the releases before the previous one. Their data opens only while all nodes are stopped.
+pub fn older_releases() -> Vec<PathBuf> {
+    let mut older = releases();
+    older.pop();
+    older
 }
 
 /// Name of a release, which is its commit.

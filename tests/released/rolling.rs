@@ -1,17 +1,17 @@
-//! Changes nodes one by one from the binary of a release to the one under test and back, while clients write.
-//! Then changes them once more and finishes the upgrade. If that raises the feature level, the release is refused.
+//! Changes five nodes one by one from the binary of the previous release to the one under test and back, while clients
+//! write. Then changes them once more and raises the feature level, after which the release is refused.
 
 use std::path::Path;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 use trivet::wire::proto::v1::{ShardInfo, TransferLeaderRequest};
-use trivet_base::types::Level;
 
-use crate::binary::previous_binary;
-use crate::harness::{Cluster, DEADLINE, Finished, binary_path, eventually, finish, run};
+use crate::binary::{attempt, previous_binary, say};
+use crate::harness::{Cluster, binary_path, eventually};
 use crate::levels::raise;
 use crate::load::{Load, connect};
-use crate::workloads::Workload;
+use crate::shoppers::OrderJob;
+use crate::workloads::{BUYER, Workload};
 
 /// Enough rows for every shard to have a middle at which it can be split.
 const ROWS: u32 = 200;
@@ -30,46 +30,62 @@ partition_by = "user_id"
 group_by = ["same.status"]
 "#;
 
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice released"]
-async fn no_write_is_lost_during_a_rolling_upgrade_and_downgrade() {
-    if let Some(released) = previous_binary() {
-        roll(&released, 5).await;
+/// A view whose rows change when the level is raised: no order has a tip, and the sum of nothing becomes null.
+const TIPS_VIEW: &str = r#"
+name = "tips"
+kind = "aggregate"
+shards = 1
+aggregates = { orders = "count", tips = "sum(tip)" }
+sources = [{ table = "orders", where = "!key.startsWith('{')", partition_by = "user_id" }]
+"#;
+const VIEWS: [&str; 4] = ["orders_by_user", "user_stats", "joined", "tips"];
+
+/// The clients that run throughout the test. None of their calls may fail.
+struct Clients {
+    load: Load,
+    job: OrderJob,
+    workloads: Vec<Workload>,
+}
+
+impl Clients {
+    async fn start(cluster: &Cluster, released: &Path) -> Clients {
+        let workloads = vec![
+            Workload::orders(cluster).await,
+            Workload::transactions(cluster).await,
+            Workload::reads(cluster, "tips").await,
+            Workload::command_line(cluster, released),
+        ];
+        Clients { load: Load::start(cluster, "t", 4).await, job: OrderJob::start(cluster, 1).await, workloads }
+    }
+
+    /// Waits until all clients have made further calls, so that each mix of builds serves some, however slow the
+    /// machine is.
+    async fn progress(&mut self) {
+        self.load.progress().await;
+        self.job.progress().await;
+        for workload in &mut self.workloads {
+            workload.progress().await;
+        }
+    }
+
+    async fn finish(self) {
+        for workload in self.workloads {
+            workload.finish().await;
+        }
+        self.job.finish().await;
+        self.load.assert_flawless(300).await;
     }
 }
 
-async fn roll(released: &Path, nodes: u64) {
-    let current = binary_path();
-    let mut cluster = Cluster::of_nodes(nodes, |node| node.program = released.to_owned());
-    for id in cluster.ids() {
-        cluster.start(id);
-    }
-    cluster.healthy().await;
-    cluster.create_hash_table("t", 4).await;
-    let by_release = |cluster: &Cluster, arguments: &[&str]| say(cluster, released, arguments);
-    by_release(&cluster, &["table", "create", "single", "--hash", "--shards", "1", "--replication", "1"]);
-    by_release(&cluster, &["order", "setup", "--shards", "2"]);
-    let file = cluster.root().join("joined.toml");
-    std::fs::write(&file, JOINED_VIEW).expect("written");
-    by_release(&cluster, &["view", "create", file.to_str().expect("text"), "--wait=120s"]);
-    let views = ["orders_by_user", "user_stats", "joined"];
-
-    for table in ["t", "orders"] {
-        carried(&cluster, table).await;
-    }
-    // Pause the balancer. From here on, only the test moves replicas and leaders.
-    by_release(&cluster, &["cluster", "pause"]);
-    // This shard joins no carrier, so each transaction spans several logs.
-    cluster.create_hash_table("ledger", 1).await;
-
-    let table = connect(&cluster).await.table("t");
-    for row in 0..ROWS {
-        table.put(format!("row-{row}"), "x").await.expect("written");
-    }
-
-    let load = Load::start(&cluster, "t", 6).await;
-    let mut workloads = vec![Workload::orders(&cluster).await, Workload::transactions(&cluster).await];
-    progress(&load, &mut workloads).await;
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice upgrades"]
+async fn no_write_is_lost_during_a_rolling_upgrade_and_downgrade() {
+    let Some(released) = previous_binary() else { return };
+    let (released, current) = (released.as_path(), &binary_path());
+    let mut cluster = started_with(released, 5).await;
+    prepare(&cluster, released).await;
+    let mut clients = Clients::start(&cluster, released).await;
+    clients.progress().await;
 
     for (program, other) in [(current.as_path(), released), (released, current.as_path())] {
         for id in cluster.ids() {
@@ -77,28 +93,71 @@ async fn roll(released: &Path, nodes: u64) {
             lead(&cluster, id).await;
             // Runs commands of both builds against nodes of both builds.
             rearrange(&cluster, other, program).await;
-            progress(&load, &mut workloads).await;
-            equal(&cluster, program, &views).await;
+            clients.progress().await;
+            equal(&cluster, program).await;
+            assert_eq!(tips(&cluster), Some(json!(0)), "views keep their results until the level is raised");
         }
     }
 
-    finish_upgrade(&mut cluster, released, &current, Level::PREVIOUS).await;
-    gather(&mut cluster, &current).await;
-
-    for workload in workloads {
-        workload.finish().await;
+    for id in cluster.ids() {
+        restart(&mut cluster, id, current).await;
+        if id == 1 {
+            assert_level_is_not_raised(&cluster, id).await;
+        }
+        clients.progress().await;
     }
-    load.assert_flawless(300).await;
-    equal(&cluster, &current, &views).await;
+    raise(&cluster).await;
+    assert_eq!(tips(&cluster), Some(Value::Null), "the cluster rebuilds the view by itself");
+    clients.progress().await;
+
+    assert_release_refuses_data(&mut cluster, released).await;
+    gather(&mut cluster, current).await;
+    clients.finish().await;
+    for program in [current.as_path(), released] {
+        equal(&cluster, program).await;
+    }
     pay_and_cancel_checkouts(&cluster, released).await;
 }
 
-/// Waits until all clients have made further calls, so that each mix of builds serves some, however slow the machine is.
-async fn progress(load: &Load, workloads: &mut [Workload]) {
-    load.progress().await;
-    for workload in workloads {
-        workload.progress().await;
+/// A healthy cluster of so many nodes with this binary.
+pub async fn started_with(program: &Path, nodes: u64) -> Cluster {
+    let mut cluster = Cluster::of_nodes(nodes, |node| node.program = program.to_owned());
+    for id in cluster.ids() {
+        cluster.start(id);
     }
+    cluster.healthy().await;
+    cluster
+}
+
+/// Creates the tables and views of the test with the release, and pauses the balancer.
+async fn prepare(cluster: &Cluster, released: &Path) {
+    let by_release = |arguments: &[&str]| say(cluster, released, arguments);
+    cluster.create_hash_table("t", 4).await;
+    by_release(&["table", "create", "single", "--hash", "--shards", "1", "--replication", "1"]);
+    by_release(&["order", "setup", "--shards", "2"]);
+    for view in [JOINED_VIEW, TIPS_VIEW] {
+        let file = cluster.root().join("view.toml");
+        std::fs::write(&file, view).expect("written");
+        by_release(&["view", "create", file.to_str().expect("text"), "--wait=120s"]);
+    }
+
+    for table in ["t", "orders"] {
+        carried(cluster, table).await;
+    }
+    // From here on, only the test moves replicas and leaders.
+    by_release(&["cluster", "pause"]);
+    // This shard joins no carrier, so each transaction spans several logs.
+    cluster.create_hash_table("ledger", 1).await;
+
+    let table = connect(cluster).await.table("t");
+    for row in 0..ROWS {
+        table.put(format!("row-{row}"), "x").await.expect("written");
+    }
+}
+
+/// The sum of the tips of one user, from the view.
+fn tips(cluster: &Cluster) -> Option<Value> {
+    cluster.trivet(&["get", "tips", &format!("{{{BUYER}}}")]).json().get("tips").cloned()
 }
 
 /// The released client pays one checkout and cancels another. Their timeouts return only the stock of the second.
@@ -119,43 +178,26 @@ async fn pay_and_cancel_checkouts(cluster: &Cluster, released: &Path) {
     .await;
 }
 
-/// Changes all nodes to the current binary and raises the feature level from `level`, that of the release.
-///
-/// If this build knows a higher level, a node of the release prevents the raise. Afterwards, the release refuses the
-/// data and cannot join. Otherwise the command changes nothing, and a node can still change back.
-async fn finish_upgrade(cluster: &mut Cluster, released: &Path, current: &Path, level: Level) {
-    let (is_raised, first) = (level < Level::NEWEST, cluster.ids()[0]);
-    for id in cluster.ids() {
-        restart(cluster, id, current).await;
-        if id == first {
-            // The restart has left the catalog to a node of the release.
-            let under_old_leader = cluster.trivet(&["cluster", "upgrade"]);
-            lead(cluster, id).await;
-            let early = cluster.trivet(&["cluster", "upgrade"]);
-            assert_eq!((under_old_leader.code, &under_old_leader.err), (early.code, &early.err));
-            if is_raised {
-                assert!(early.code == 1 && early.err.contains("restart them with a newer build first"), "{early:?}");
-            } else {
-                assert!(early.ok().contains(&format!("the cluster is at {level}")));
-            }
-        }
+/// Checks that live nodes of the release prevent the raise, whichever build leads the catalog. Only node `id`, which has
+/// just restarted, runs the new one.
+async fn assert_level_is_not_raised(cluster: &Cluster, id: u64) {
+    let under_old_leader = cluster.trivet(&["cluster", "upgrade"]);
+    lead(cluster, id).await;
+    for early in [under_old_leader, cluster.trivet(&["cluster", "upgrade"])] {
+        assert!(early.code == 1 && early.err.contains("restart them with a newer build first"), "{early:?}");
     }
-    raise(cluster, level);
-    if !is_raised {
-        return restart(cluster, first, released).await;
-    }
-    assert_eq!(cluster.stop(first), 0);
-    cluster.node_mut(first).program = released.to_owned();
-    let refused = cluster.node(first).start_refused();
-    assert!(refused.code != 0 && refused.err.contains("use the build that wrote it"), "{refused:?}");
-    cluster.node_mut(first).program = current.to_owned();
-    cluster.start(first);
-    cluster.healthy().await;
+}
 
-    let newcomer = cluster.ids().len() as u64 + 1;
-    cluster.newcomer(newcomer).program = released.to_owned();
-    let refused = cluster.node(newcomer).start_refused();
-    assert!(refused.code != 0 && refused.said().contains("start the node with a newer build"), "{refused:?}");
+/// Checks that the release does not open the data of a node whose level is raised.
+async fn assert_release_refuses_data(cluster: &mut Cluster, released: &Path) {
+    assert_eq!(cluster.stop(1), 0);
+    cluster.node_mut(1).program = released.to_owned();
+    let refused = cluster.node(1).start_refused();
+    assert!(refused.code != 0 && refused.err.contains("use the build that wrote it"), "{refused:?}");
+
+    cluster.node_mut(1).program = binary_path();
+    cluster.start(1);
+    cluster.healthy().await;
 }
 
 /// Resumes balancing, waits until the shards of the test table have their carriers, and restarts three nodes.
@@ -167,11 +209,8 @@ async fn gather(cluster: &mut Cluster, current: &Path) {
     }
 }
 
-/// Waits until each shard of a table has a carrier. On three nodes, they all share one.
+/// Waits until each shard of a table has a carrier.
 async fn carried(cluster: &Cluster, table: &str) {
-    if cluster.ids().len() == 3 {
-        cluster.gathered(table).await;
-    }
     eventually("each shard has a carrier", || async {
         let shards = cluster.shards(table).await;
         if shards.iter().all(|shard| shard.carrier.is_some()) { Ok(()) } else { Err(shards) }
@@ -186,18 +225,6 @@ pub async fn restart(cluster: &mut Cluster, id: u64, program: &Path) {
     cluster.node_mut(id).program = program.to_owned();
     cluster.start(id);
     cluster.healthy().await;
-}
-
-/// Output of a command, run with the binary of either build. The command must succeed.
-#[track_caller]
-pub fn say(cluster: &Cluster, program: &Path, arguments: &[&str]) -> String {
-    attempt(&cluster.endpoints(), program, arguments).ok()
-}
-
-/// Runs a command with the binary of either build, and with a long deadline.
-pub fn attempt(endpoints: &[String], program: &Path, arguments: &[&str]) -> Finished {
-    let deadline = format!("--deadline={}s", DEADLINE.as_secs());
-    finish(run(program).arg(deadline).args(arguments).env("TRIVET_ENDPOINTS", endpoints.join(",")))
 }
 
 /// Makes a node the leader of the catalog, so that its build makes the cluster's decisions. Also makes it the leader of
@@ -250,13 +277,13 @@ async fn shards(cluster: &Cluster, table: &str) -> Vec<ShardInfo> {
 }
 
 /// Checks that all replicas of each shard are equal, and that views match their sources.
-async fn equal(cluster: &Cluster, program: &Path, views: &[&str]) {
+async fn equal(cluster: &Cluster, program: &Path) {
     eventually("all replicas are equal", || async {
         let checked = attempt(&cluster.endpoints(), program, &["shard", "checksum", "--all"]);
         if checked.code == 0 { Ok(()) } else { Err(checked.said()) }
     })
     .await;
-    for view in views {
+    for view in VIEWS {
         say(cluster, program, &["view", "verify", view]);
     }
 }

@@ -48,7 +48,7 @@ async fn users_roles_and_tokens_of_earlier_releases_keep_their_rights() {
 
 /// Plans expire after a day, so the binary of the release must store a new one.
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice released"]
+#[ignore = "slice upgrades"]
 async fn a_plan_that_was_approved_before_an_upgrade_can_be_carried_out() {
     let Some(released) = previous_binary() else { return };
     let mut stored = Stored::unpack(1, &newest().join(ARCHIVE)).await;

@@ -6,6 +6,7 @@ use crate::archive::Stored;
 use crate::binary::previous_binary;
 use crate::dialogue::{assert_same, converse};
 use crate::harness::binary_path;
+use crate::levels::await_migration;
 use crate::record::{newest, recording, releases_with};
 use crate::runner::Runner;
 use crate::servers::{Engine, Server};
@@ -99,14 +100,14 @@ async fn linked_tables_of_earlier_releases_can_be_read_without_their_databases()
     for release in &releases_with(ARCHIVE) {
         let mut stored = Stored::unpack(1, &release.join(ARCHIVE)).await;
         stored.start();
-        stored.cluster.healthy().await;
+        await_migration(&stored.cluster).await;
         assert_same(release, &converse(&stored.cluster, release, "sources-data.txt"));
     }
 }
 
 /// A position fits only the log of its own server, so the binary of the release must link new databases.
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice released"]
+#[ignore = "slice upgrades"]
 async fn links_from_databases_continue_after_an_upgrade_without_a_new_copy() {
     let Some(released) = previous_binary() else { return };
     let mut stored = Stored::empty(1).await;

@@ -2,19 +2,21 @@
 
 use std::path::Path;
 
+use trivet_base::types::Level;
+
 use crate::archive::Stored;
 use crate::dialogue::{assert_same, converse};
-use crate::harness::Cluster;
-use crate::record::{newest, recording, releases_with};
+use crate::harness::{Cluster, binary_path};
+use crate::levels::{await_migration, level, raise};
+use crate::load::Load;
+use crate::record::{name, newest, recording, releases_with};
+use crate::rolling::restart;
 use crate::runner::Runner;
 
 /// Data directories of three stopped nodes, the backups of their tables, and the files of their links.
-pub const ARCHIVE: &str = "data.tar.gz";
+const ARCHIVE: &str = "data.tar.gz";
 /// The dialogue that reads the files of the links. Records that have it also have zones.
 const LINKS: &str = "links.txt";
-/// With the default timers, unoptimised nodes on a busy machine cannot keep the leaders of dozens of Raft groups.
-const SLOW_TIMERS: [&str; 3] =
-    ["timers.heartbeat_ms=1000", "timers.election_min_ms=2000", "timers.election_max_ms=4000"];
 
 fn assign_zones(stored: &mut Stored) {
     for id in stored.cluster.ids() {
@@ -39,17 +41,21 @@ async fn store(release: &Path) {
     stored.pack(&["node1", "node2", "node3", "backups", "lake"], &release.join(ARCHIVE));
 }
 
-/// Starts the stored cluster of a release with these further settings.
-async fn open(release: &Path, settings: &[&str]) -> Stored {
+/// Starts the stored cluster of a release. Older data gets the newest level, and that of the previous release keeps its
+/// own.
+async fn open(release: &Path) -> Stored {
+    println!("  release {}", name(release));
     let mut stored = Stored::unpack(3, &release.join(ARCHIVE)).await;
     if has_links(release) {
         assign_zones(&mut stored);
     }
-    for id in stored.cluster.ids() {
-        stored.cluster.node_mut(id).settings.extend(settings.iter().map(ToString::to_string));
-    }
+    stored.slow_down_timers();
     stored.start();
-    stored.cluster.healthy().await;
+    await_migration(&stored.cluster).await;
+
+    if recording().is_none() {
+        assert_eq!(level(&stored.cluster), if *release == newest() { Level::PREVIOUS } else { Level::NEWEST });
+    }
     stored
 }
 
@@ -69,13 +75,13 @@ async fn assert_same_data(cluster: &Cluster, release: &Path) {
 
 /// Unoptimised nodes need up to a minute for each record, so only the next test opens those of all releases.
 #[tokio::test(flavor = "multi_thread")]
-async fn data_backups_and_links_of_the_first_and_the_newest_release_keep_their_values() {
+async fn data_backups_and_links_of_the_first_and_the_previous_release_keep_their_values() {
     // The next test writes the record.
     if recording().is_some() {
         return;
     }
     for release in [&releases_with(ARCHIVE)[0], &newest()] {
-        let stored = open(release, &SLOW_TIMERS).await;
+        let stored = open(release).await;
         assert_same_data(&stored.cluster, release).await;
     }
 }
@@ -87,7 +93,51 @@ async fn data_backups_and_links_of_every_release_keep_their_values() {
         store(&release).await;
     }
     for release in &releases_with(ARCHIVE) {
-        let stored = open(release, &[]).await;
+        let stored = open(release).await;
         assert_same_data(&stored.cluster, release).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice released"]
+async fn views_of_the_previous_release_change_as_the_changelog_says_when_the_level_is_raised() {
+    if recording().is_some() {
+        return;
+    }
+    let stored = open(&newest()).await;
+    raise(&stored.cluster).await;
+    assert_same_data(&stored.cluster, &newest()).await;
+}
+
+/// The cluster of the first release has no carriers, and its balancing is paused.
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice released"]
+async fn shards_of_the_first_release_gather_under_load_after_the_migration() {
+    if recording().is_some() {
+        return;
+    }
+    let mut stored = open(&releases_with(ARCHIVE)[0]).await;
+    let cluster = &mut stored.cluster;
+    let rows = |cluster: &Cluster| cluster.trivet(&["scan", "ordered", "-o", "json"]).ok();
+    let before = rows(cluster);
+
+    let load = Load::start(cluster, "plain", 6).await;
+    assert!(cluster.shards("plain").await.iter().all(|shard| shard.carrier.is_none()), "balancing is still paused");
+    cluster.trivet(&["cluster", "resume"]).ok();
+    for table in ["plain", "ordered"] {
+        cluster.gathered(table).await;
+    }
+    for id in cluster.ids() {
+        restart(cluster, id, &binary_path()).await;
+    }
+    load.assert_flawless(100).await;
+    assert_eq!(rows(cluster), before);
+    cluster.checksums_equal("plain").await;
+
+    // The view of the release left out rows with a time to live.
+    cluster.trivet(&["put", "plain", "expiring", r#"{"note":"ttl","amount":1}"#, "--ttl", "1h"]).ok();
+    assert_eq!(cluster.trivet(&["get", "by_note", "{ttl}"]).json()["sum"], 1);
+    for view in ["by_note", "orders_by_user", "user_stats"] {
+        cluster.trivet(&["view", "verify", view]).ok();
     }
 }

@@ -1,21 +1,24 @@
-//! Clients that submit orders or run transactions during an upgrade, and check each result.
+//! Clients that submit orders, run transactions or read views during an upgrade, and check each result.
 
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use serde_json::Value;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use trivet::client::Client;
 use trivet::orders::{Amount, Move, NewOrder, Orders, Status, Submission, TransitionParams};
 use trivet::types::{ReadLevel, Result};
 
+use crate::binary::attempt;
 use crate::harness::Cluster;
 use crate::load::connect;
 
 /// Steps that a workload completes in each state of the cluster. The first may have begun in the previous state.
 const STEPS_PER_STATE: u64 = 4;
 /// The user of all orders.
-const BUYER: &str = "buyer";
+pub const BUYER: &str = "buyer";
 /// The tables and keys of the counters that each transaction raises together.
 const COUNTERS: [(&str, &str); 4] = [("t", "paid-a"), ("t", "paid-b"), ("t", "paid-c"), ("ledger", "paid")];
 
@@ -40,8 +43,35 @@ impl Workload {
         Workload::repeat("transactions", move |completed| raise_counters(client.clone(), completed))
     }
 
+    /// Reads the row of [`BUYER`] in a view, which must serve also while it is rebuilt.
+    pub async fn reads(cluster: &Cluster, view: &'static str) -> Workload {
+        let client = connect(cluster).await;
+        Workload::repeat("reads of a view", move |_| {
+            let client = client.clone();
+            async move { client.table(view).get(format!("{{{BUYER}}}")).await.map(drop) }
+        })
+    }
+
+    /// Creates, pays and lists orders with the command line of a release.
+    pub fn command_line(cluster: &Cluster, program: &Path) -> Workload {
+        let (endpoints, program) = (cluster.endpoints(), program.to_owned());
+        Workload::repeat("orders of the released command line", move |step| {
+            let order_of = |line: String| {
+                let printed = attempt(&endpoints, &program, &Vec::from_iter(line.split(' ').chain(["-o", "json"])));
+                printed.json()["order"].take()
+            };
+            let created = order_of(format!("order create --user till-{step} --key till-{step} --amount 1.50"));
+            let id = created["order_id"].as_str().expect("an id");
+            order_of(format!("order transition {id} paid"));
+
+            let listed: Value = order_of(format!("order list till-{step}"));
+            assert!(listed["order_id"] == id && listed["status"] == "paid", "{id} is paid: {listed}");
+            std::future::ready(Ok(()))
+        })
+    }
+
     /// Repeats `step`, which gets the number of completed steps.
-    pub fn repeat<F>(name: &'static str, step: impl Fn(u64) -> F + Send + 'static) -> Workload
+    fn repeat<F>(name: &'static str, step: impl Fn(u64) -> F + Send + 'static) -> Workload
     where
         F: Future<Output = Result<()>> + Send,
     {
