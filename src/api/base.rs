@@ -34,10 +34,9 @@ pub mod catalog {
             change_plans, change_view, check_drain, check_level, check_link, create_carrier, create_link, create_table,
             current_zones, drop_table, enforce_from_the_start, finish_drop, finish_exchange, finish_merge,
             finish_split, hold_history, join_node, mark_ready, move_replica, name_of_next, no_runner, note_desired,
-            note_recovery, plan_zones, relieve_lost, remove_carrier, remove_node, remove_replica, rename_tables,
-            replace_former_view, replace_incarnation, replace_stale_replicas, require_default_ttl, rows_of,
-            set_balancing, set_level, set_node_state, set_rules, set_settings, set_zones, system_shard, unknown_table,
-            view_named,
+            note_recovery, plan_zones, remove_carrier, remove_node, remove_replica, rename_tables, replace_former_view,
+            replace_incarnation, replace_stale_replicas, rows_of, set_balancing, set_level, set_node_state, set_rules,
+            set_settings, set_zones, system_shard, unknown_table, view_named,
         };
 
         #[doc(hidden)]
@@ -122,10 +121,10 @@ pub mod runtime {
 /// See [`trivet_base::types`] for the full description.
 pub mod types {
     pub use trivet_base::types::{
-        Action, Afterwards, Allowance, Answer, Attempts, AutoOff, BoundedIncrement, Cascades, Change, ChangeKind,
-        ChangesPage, ChangesRequest, Check, Claim, ClaimedShard, Class, ClusterId, Comparison, Condition,
-        ConnectionKind, ConnectionOffer, CutSchema, DeclaredLocalities, DeclaredLocality, Difference, Edition, Epoch,
-        Error, Evacuation, ExchangeIntent, FEED_BYTES_MAX, FEED_POSITION_BYTES_MAX, FEED_ROWS_MAX, Facts, Failed, Fed,
+        Action, Afterwards, Allowance, Answer, Attempts, AutoOff, Cascades, Change, ChangeKind, ChangesPage,
+        ChangesRequest, Check, Claim, ClaimedShard, Class, ClusterId, Comparison, Condition, ConnectionKind,
+        ConnectionOffer, CutSchema, DeclaredLocalities, DeclaredLocality, Difference, Edition, Epoch, Error,
+        Evacuation, ExchangeIntent, FEED_BYTES_MAX, FEED_POSITION_BYTES_MAX, FEED_ROWS_MAX, Facts, Failed, Fed,
         FedRange, Feed, FieldChange, FieldEdit, FieldTest, FilteredBounds, Header, IDEMPOTENCY_TABLE, Incarnation,
         Kind, KnownOutage, LINKS_TABLE, LeaderPriority, Level, Limits, Link, LinkAction, LinkCause, LinkCopy, LinkId,
         LinkReport, LinkRequests, LinkRow, LinkSource, LinkState, LinkStatus, LinkTarget, LinkedTable, Lookup,

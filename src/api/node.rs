@@ -47,7 +47,7 @@ pub mod monitor {
     pub use trivet_node::monitor::{
         Arrival, Bucket, Collector, HasSubject, HealthAsk, LoadAsk, Measured, Monitor, MonitorOptions, NodeLoad,
         Notices, Rates, SAMPLE_EVERY_MS, SAMPLES_KEPT_MS, SLOW_CALLS_MAX, Sample, Samples, SamplesAsk, ShardSize,
-        SlowAsk, SlowEntriesAsk, Subject, Usage,
+        SlowAsk, Subject, Usage,
     };
 
     /// The metrics of problems, slow calls and traces.
@@ -106,7 +106,7 @@ pub mod node {
     ///
     /// See [`trivet_node::transactions`] for the full description.
     pub mod transactions {
-        pub use trivet_node::transactions::{HostsKeyAsk, Transactions};
+        pub use trivet_node::transactions::Transactions;
 
         /// Names of the metrics of transactions.
         pub mod metrics {

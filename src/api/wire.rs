@@ -7,8 +7,8 @@ pub mod wire {
     pub use trivet_wire::{
         AccessToken, CLASS_HEADER, Channel, Credentials, IncomingCall, Question, REQUEST_BYTES_MAX, RESPONSE_BYTES_MAX,
         Responds, Tls, USER_HEADER, answer, call, check, decode_answer, encode_call, encode_header, encode_timeout,
-        error_of_failure, error_of_status, explain, explain_old_node, max_source_age, name_failed_operation,
-        read_level, to_failure, to_status, waits_for_changes,
+        error_of_failure, error_of_status, explain, max_source_age, name_failed_operation, read_level, to_failure,
+        to_status, waits_for_changes,
     };
 
     #[doc(hidden)]

@@ -1,7 +1,7 @@
 //! Asks the cluster to keep the history that a backup needs: while the backup runs, and with `--hold` until the next one.
 //!
 //! Without a hold, the history of a table ends after its window (`--history`). A backup that takes longer fails, and a
-//! backup that starts later contains all rows. Clusters below feature level 1 have no holds.
+//! backup that starts later contains all rows.
 
 use std::time::Duration;
 

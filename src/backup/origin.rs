@@ -6,8 +6,8 @@
 use std::time::Duration;
 
 use trivet_base::types::{
-    ClusterId, Error, Level, LinkState, MirrorCut, MirrorReport, MirrorSchema, MirrorState, Reason, Timestamp,
-    is_mirrored, show_duration_ms,
+    ClusterId, Error, LinkState, MirrorCut, MirrorReport, MirrorSchema, MirrorState, Reason, Timestamp, is_mirrored,
+    show_duration_ms,
 };
 use trivet_client::Client;
 use trivet_wire::admin::TableDetails;
@@ -55,9 +55,7 @@ impl<'a> BackupOrigin<'a> {
     pub async fn probe(client: &'a Client, meter: &'a Meter) -> BackupOrigin<'a> {
         let mut origin = BackupOrigin { client, meter, is_catalog_silent: false };
         meter.set("the backup waits for the catalog".to_owned());
-        if origin.can_ask()
-            && let Err(error) = client.admin().within(OPTIONAL_CALL_TIMEOUT).mirror_schema(None).await
-        {
+        if let Err(error) = client.admin().within(OPTIONAL_CALL_TIMEOUT).mirror_schema(None).await {
             origin.is_catalog_silent = true;
             meter.note(&format!(
                 "the catalog does not answer, so the backup may lack the newest changes of tables, views and rules; see \
@@ -67,13 +65,8 @@ impl<'a> BackupOrigin<'a> {
         origin
     }
 
-    /// Whether the cluster can have links or a mirror, and can report them.
-    fn can_ask(&self) -> bool {
-        self.client.level() >= Level::MIRROR && !self.is_catalog_silent
-    }
-
     async fn schema(&self) -> Option<MirrorSchema> {
-        if !self.can_ask() {
+        if self.is_catalog_silent {
             return None;
         }
         self.meter.set("the backup waits for the catalog".to_owned());
@@ -104,7 +97,7 @@ impl<'a> BackupOrigin<'a> {
         let schema = self.schema().await;
         let reads_at_cut = match &schema {
             Some(schema) => is_mirror(schema),
-            None => self.client.level() >= Level::MIRROR && self.has_stale_snapshots(&names).await?,
+            None => self.has_stale_snapshots(&names).await?,
         };
 
         if reads_at_cut
@@ -145,13 +138,7 @@ impl<'a> BackupOrigin<'a> {
             return Ok(views);
         }
 
-        let admin = self.client.admin();
-        let editions = if self.client.level() >= Level::RESTORED_EDITIONS {
-            admin.view_editions().await?
-        } else {
-            // The node may not know the call.
-            admin.within(OPTIONAL_CALL_TIMEOUT).view_editions().await.unwrap_or_default()
-        };
+        let editions = self.client.admin().view_editions().await?;
         for view in &mut views {
             view.edition = editions.get(&view.name).copied();
         }
@@ -160,7 +147,7 @@ impl<'a> BackupOrigin<'a> {
 
     /// Records the tables whose links have not copied all rows.
     async fn find_incomplete(&self, tables: &[TableDetails], moment: &mut BackupMoment) {
-        if !self.can_ask() {
+        if self.is_catalog_silent {
             return;
         }
 

@@ -24,7 +24,7 @@ const PARTS_MAX: usize = 8;
 /// An unfinished backup.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct BackupProgress {
-    /// The process that writes the backup. 0.3.0 knows no claims, and checks this instead.
+    /// The process that writes the backup. Version 0.6.0 requires this field and the next one.
     writer: Process,
     /// When the progress was saved, in milliseconds since 1970.
     saved_ms: u64,
@@ -120,8 +120,8 @@ impl BackupProgress {
         BackupProgress { writer: Process::default(), saved_ms: 0, scope, manifest, parts }
     }
 
-    /// Reads the progress in a folder. It is an error if a process of 0.3.0 is still writing this backup.
-    pub async fn read(place: &Place, name: &str, now_ms: u64) -> Result<SavedProgress> {
+    /// Reads the progress in a folder.
+    pub async fn read(place: &Place, name: &str) -> Result<SavedProgress> {
         let content = match place.read(&format!("{name}/{PROGRESS}"), 2 * MANIFEST_BYTES_MAX).await {
             Ok(Some(stored)) => stored.content,
             Ok(None) => return Ok(SavedProgress::Absent),
@@ -134,9 +134,6 @@ impl BackupProgress {
                 if progress.parts.iter().all(|it| it.table < progress.manifest.tables.len()) =>
             {
                 Ok(SavedProgress::Usable(Box::new(progress)))
-            }
-            (Seal::Absent, Ok(old)) => {
-                old.writer.check_gone(place, old.saved_ms, now_ms).map(|()| SavedProgress::Unusable)
             }
             _ => Ok(SavedProgress::Unusable),
         }

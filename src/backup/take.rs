@@ -281,7 +281,7 @@ impl BackupCommand<'_> {
     ) -> Result<Option<(String, BackupProgress)>> {
         let mut continued = None;
         for name in backups.unfinished().iter().rev() {
-            let progress = match BackupProgress::read(self.place, name, self.clock.wall_ms()).await? {
+            let progress = match BackupProgress::read(self.place, name).await? {
                 SavedProgress::Absent => continue,
                 SavedProgress::Unusable => None,
                 SavedProgress::Usable(progress) => Some(*progress),

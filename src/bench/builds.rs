@@ -1,7 +1,7 @@
 //! Warns if a node or this program is an unoptimised build, whose figures are misleading.
 //!
 //! A build counts as unoptimised if it has debug assertions, like cargo's default profile. Each node states that in its
-//! answer to `Cluster.Topology`, which every client may call. Nodes up to 0.4.0 state nothing, and cause no warning.
+//! answer to `Cluster.Topology`, which every client may call.
 
 use std::pin::pin;
 use std::time::Duration;

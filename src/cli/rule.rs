@@ -181,15 +181,15 @@ async fn change_rules(change: RulesChange, create: bool, global: &Global) -> End
     if dry_run && applies_file && !global.json() {
         eprintln!("watching the calls of the next ten seconds");
     }
-    let (report, after) = match dry_run {
+    let (report, mut after) = match dry_run {
         true => client.admin().preview_rules(change).await.map(|preview| (preview.report, preview.after))?,
-        false => (client.admin().apply_rules(change).await?, None),
+        false => client.admin().apply_rules(change).await.map(|report| (report.clone(), report.rules))?,
     };
 
     if applies_file {
-        notes.extend(unwatched(&client, after.as_ref().unwrap_or(&report.rules)).await);
+        notes.extend(unwatched(&client, &after).await);
     }
-    notes.extend(ending_switches(after.as_ref().unwrap_or(&report.rules)));
+    notes.extend(ending_switches(&after));
     for note in notes {
         eprintln!("{note}");
     }
@@ -197,13 +197,11 @@ async fn change_rules(change: RulesChange, create: bool, global: &Global) -> End
     let now_ms = Clock::system().wall_ms();
     match (global.json(), dry_run) {
         (json, true) if !applies_file => {
-            let older = || Stop::error("the node's release cannot preview switches: update it; nothing changed");
-            let mut changed = after.ok_or_else(older)?;
-            changed.rules.retain(|name, rule| report.rules.rules.get(name) != Some(&*rule));
-            match (json, changed.rules.is_empty()) {
-                (true, _) => say!("{}", render::rules_json(&changed)),
+            after.rules.retain(|name, rule| report.rules.rules.get(name) != Some(&*rule));
+            match (json, after.rules.is_empty()) {
+                (true, _) => say!("{}", render::rules_json(&after)),
                 (false, true) => say!("the rules are in this state already (--dry-run)"),
-                (false, false) => say!("{}nothing changed (--dry-run)", render::rules(&changed, now_ms)),
+                (false, false) => say!("{}nothing changed (--dry-run)", render::rules(&after, now_ms)),
             }
         }
         (true, true) => global.say_rows(report.forecasts.iter().map(render::forecast_json).collect())?,

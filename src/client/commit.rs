@@ -11,7 +11,7 @@ impl Client {
     /// says which, and [`Transaction::failed`] names the cause. If the transaction has no request id, this method adds
     /// one. A caller that provides an id must not use it for any other write.
     ///
-    /// Errors: those of [`Table::batch`](crate::Table::batch); `INVALID_REQUEST` below feature level 3; `KEY_LOCKED` if
+    /// Errors: those of [`Table::batch`](crate::Table::batch); `KEY_LOCKED` if
     /// another transaction holds a key until the deadline; `CLOCKS_APART`.
     pub async fn commit(&self, transaction: Transaction) -> Result<Answer<Outcome>> {
         self.commit_until(transaction, self.clock().now() + self.deadline()).await

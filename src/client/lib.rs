@@ -276,7 +276,7 @@ impl Client {
     }
 
     /// The feature level of the cluster, according to the client's current cluster map. The real level can be higher:
-    /// the map may be older than an upgrade, and nodes of 0.3.0 and older do not report their level.
+    /// the map may be older than an upgrade.
     pub fn level(&self) -> Level {
         self.core.topologies.current().as_ref().map(|map| map.level).unwrap_or_default()
     }

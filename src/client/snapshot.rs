@@ -6,22 +6,19 @@
 //! 2. A read at this version in every shard makes sure that no later write gets a version at or before it. If the clock
 //!    of a leader has not reached the version yet, the read is repeated until it has.
 //!
-//! Writers are not blocked. A node takes these steps for the client, whose clock may be wrong. Nodes of version 0.1.0
-//! cannot, so the client then takes them itself, with other reads ([`SnapshotReads`]).
+//! Writers are not blocked. A node takes these steps for the client, whose clock may be wrong.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures::future::{BoxFuture, FutureExt};
+use futures::future::BoxFuture;
 use futures::{StreamExt, TryStreamExt, stream};
 use trivet_base::keyspace::{Layout, ShardMap};
 use trivet_base::runtime::{self, Clock, Instant};
 use trivet_base::types::{Error, Header, ReadLevel, Reason, Result, ShardDescriptor, TableId, Timestamp};
 
-use crate::origin::CallOrigin;
-use crate::routing::core::Core;
-use crate::{Client, Connection, Table};
+use crate::{Client, Connection};
 
 /// Maximum number of shards that are read at the same time.
 const READS_MAX: usize = 64;
@@ -70,20 +67,9 @@ impl Client {
     /// Errors: `UNKNOWN_TABLE`, and `INVALID_REQUEST` for a view, because views lag behind their sources.
     pub async fn snapshot(&self, tables: &[&str]) -> Result<Timestamp> {
         let names: Vec<String> = tables.iter().map(|&name| name.to_owned()).collect();
-        let clock = self.core.clock.clone();
-        let until = clock.now() + self.admin_deadline();
-
         let asked = &names;
         let beyond_cut = self.origin.beyond_cut;
-        let chosen = self
-            .ask_with_growing_attempts(|node, until| async move { node.snapshot(asked, beyond_cut, until).await })
-            .await?;
-        if let Some(version) = chosen {
-            return Ok(version);
-        }
-
-        // The node is too old to choose a snapshot.
-        choose(&ClientReads { core: self.core.clone(), origin: self.origin.clone() }, &names, &clock, until).await
+        self.ask_with_growing_attempts(|node, until| async move { node.snapshot(asked, beyond_cut, until).await }).await
     }
 
     /// Asks one node after another, because a node may be cut off from its peers. A snapshot of many shards is slow on
@@ -187,37 +173,11 @@ fn probes(tables: Vec<SnapshotTable>, names: &[String]) -> Result<Vec<ShardProbe
     Ok(found)
 }
 
-/// Lets the client choose a snapshot itself, for nodes of version 0.1.0.
-struct ClientReads {
-    core: Arc<Core>,
-    origin: CallOrigin,
-}
-
-impl SnapshotReads for ClientReads {
-    fn present(&self) -> Timestamp {
-        Timestamp::ZERO
-    }
-
-    fn tables(&self) -> Vec<SnapshotTable> {
-        self.core.topologies.current().as_ref().map(|map| map.snapshot_tables().collect()).unwrap_or_default()
-    }
-
-    fn read(&self, table: &str, key: Bytes, level: ReadLevel, until: Instant) -> BoxFuture<'_, Result<Header>> {
-        let table = Table::new(self.core.clone(), table.into(), None, self.origin.clone());
-        let table = table.within(until.saturating_duration_since(self.core.clock.now()));
-        async move { Ok(table.get_with(key, level).await?.header) }.boxed()
-    }
-
-    fn renewed(&self, until: Instant) -> BoxFuture<'_, ()> {
-        let topologies = &self.core.topologies;
-        topologies.newer(topologies.ended(), until).boxed()
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use std::collections::VecDeque;
 
+    use futures::FutureExt;
     use parking_lot::Mutex;
     use trivet_base::types::{Epoch, Partitioning, ShardId};
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::future::join_all;
-use trivet_base::types::{Error, NodeId, Result, ShardId};
+use trivet_base::types::{NodeId, Result, ShardId};
 use trivet_node::peers::ask::{ASK_TIMEOUT, Question, decode, encode};
 use trivet_node::{Node, NodeReport, ReportAsk, ShardReport};
 
@@ -23,16 +23,11 @@ pub async fn ask_leader<Q: Question>(node: &Node, question: &Q) -> Result<Q::Ans
     if let Some(conditions) = Conditions::current() {
         let body = String::from_utf8_lossy(&encode(question)).into_owned();
         let wrapped = encode(&ConditionalAsk { conditions, kind: Q::KIND.to_owned(), body });
-        let too_old = || Error::invalid("the leader of the catalog runs an older release: upgrade all nodes first");
-        let answer = turns::send(node, ConditionalAsk::KIND, &wrapped, CHANGE_TIMEOUT).await?.ok_or_else(too_old)?;
+        let answer = turns::send(node, ConditionalAsk::KIND, &wrapped, CHANGE_TIMEOUT).await?;
         return decode(answer.as_bytes());
     }
 
-    // A leader of a release without turns gets the bare request.
-    match turns::send(node, Q::KIND, &encode(question), CHANGE_TIMEOUT).await? {
-        Some(answer) => decode(answer.as_bytes()),
-        None => node.member().ask_system_leader_for(question, CHANGE_TIMEOUT).await,
-    }
+    decode(turns::send(node, Q::KIND, &encode(question), CHANGE_TIMEOUT).await?.as_bytes())
 }
 
 /// Sends a request to all nodes. Returns the responses, and the nodes that gave none.

@@ -17,7 +17,7 @@ use crate::membership::feed_times::FeedTimesAsk;
 use crate::membership::lineage::{self, StartAsk};
 use crate::membership::quiet_spans::QuietSpansAsk;
 use crate::membership::{DamageAsk, FenceAsk, RevisionAsk, level};
-use crate::monitor::{HealthAsk, LoadAsk, SamplesAsk, SlowEntriesAsk};
+use crate::monitor::{HealthAsk, LoadAsk, SamplesAsk, SlowAsk};
 use crate::owners::{NoticeAsk, OwnershipAsk, RevokeAsk};
 use crate::peers::Sign;
 use crate::peers::ask::{
@@ -33,7 +33,7 @@ use crate::router::{
 };
 use crate::rules::{CountAsk, DemandAsk, RowBytesAsk, TrialAsk};
 use crate::security::CallersAsk;
-use crate::transactions::{CommitRecordAsk, HostsKeyAsk, PartnersAsk, TablePair};
+use crate::transactions::{CommitRecordAsk, PartnersAsk, TablePair};
 use crate::views::{
     AwaitWriteAsk, CensusAsk, DocumentsAsk, OmissionsAsk, PinAsk, ProgressAsk, ROUND_COMMAND, RoundPageAsk,
     RoundStatusAsk, StopsAsk, VIEW_COMMAND, VerifyAsk, WatermarksAsk,
@@ -126,7 +126,7 @@ impl Answers for Node {
                 Introduction::KIND => reply::<Introduction>(Ok(self.meet(decode(&body).ok()))),
                 StartAsk::KIND => reply::<StartAsk>(self.admit(&decode(&body)?)),
                 ReportAsk::KIND => reply::<ReportAsk>(Ok(self.report())),
-                SlowEntriesAsk::KIND => reply::<SlowEntriesAsk>(Ok(self.monitor().slow_entries(decode(&body)?))),
+                SlowAsk::KIND => reply::<SlowAsk>(Ok(self.monitor().slow_entries(decode(&body)?))),
                 SamplesAsk::KIND => reply::<SamplesAsk>(Ok(self.monitor().samples().of(decode(&body)?))),
                 LoadAsk::KIND => reply::<LoadAsk>(Ok(self.monitor().load().await)),
                 CanaryAsk::KIND => reply::<CanaryAsk>(self.canaries().answer(decode(&body)?, deadline).await),
@@ -181,7 +181,7 @@ impl Answers for Node {
                 TransferAsk::KIND => reply::<TransferAsk>(self.handover().transfer(decode(&body)?).await),
                 NeededAsk::KIND => reply::<NeededAsk>(Ok(self.handover().needed(decode(&body)?))),
                 StoppingAsk::KIND => reply::<StoppingAsk>(Ok(self.handover().note_leaving(decode(&body)?))),
-                FreeSpaceAsk::KIND => reply::<FreeSpaceAsk>(Ok(self.fitness().space().answer_notice(decode(&body)?))),
+                FreeSpaceAsk::KIND => reply::<FreeSpaceAsk>(Ok(self.fitness().space().answer(decode(&body)?))),
                 Vitals::KIND => reply::<Vitals>(Ok(self.fitness().exchange_vitals(decode(&body)?))),
 
                 // Rules.
@@ -234,7 +234,6 @@ impl Answers for Node {
                 FeedTimesAsk::KIND => reply::<FeedTimesAsk>(Ok(member.feed_ages(decode(&body)?))),
 
                 // Transactions.
-                HostsKeyAsk::KIND => reply::<HostsKeyAsk>(self.router().transactions().hosts_key(decode(&body)?)),
                 CommitRecordAsk::KIND => {
                     reply::<CommitRecordAsk>(Ok(self.router().transactions().commit_record(decode(&body)?)))
                 }

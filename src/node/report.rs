@@ -110,14 +110,14 @@ pub struct NodeReport {
     /// The node's problems other than `disk` and `clock`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub problems: Vec<Problem>,
-    /// The space on the node's disk. Nodes of 0.5.0 report none.
+    /// The space on the node's disk.
     #[doc(hidden)]
     #[serde(default)]
     pub space: Option<SpaceReport>,
-    /// The transactions and view reads of each table since the node's start. Nodes of 0.5.0 report none.
+    /// The transactions and view reads of each table since the node's start.
     #[doc(hidden)]
     #[serde(default)]
-    pub calls: Option<Vec<(TableId, CallCounts<u64>)>>,
+    pub calls: Vec<(TableId, CallCounts<u64>)>,
     /// One entry for each replica on the node, including carriers and their guests.
     pub shards: Vec<ShardReport>,
 }
@@ -219,7 +219,7 @@ impl Node {
             clock_off_ms: self.clocks().off_ms(),
             problems,
             space: Some(SpaceReport { free, reserve }),
-            calls: Some(self.router().transactions().call_counts()),
+            calls: self.router().transactions().call_counts(),
             shards: shards.collect(),
         }
     }

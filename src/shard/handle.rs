@@ -369,7 +369,7 @@ impl Shard {
         self.enqueue(PendingKind::Command(command.to_log()), command.bytes(), deadline).await
     }
 
-    /// Stores a delivery mark for the range with this epoch. The cluster must be at `Level::DELIVERY_MARKS`.
+    /// Stores a delivery mark for the range with this epoch.
     ///
     /// Errors: as for [`Shard::write`].
     #[doc(hidden)]

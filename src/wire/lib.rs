@@ -58,7 +58,7 @@ pub use pipeline::{IncomingCall, answer, call, decode_answer, encode_call, encod
 pub use questions::{Question, max_source_age, read_level};
 pub use responses::Responds;
 pub use tls::{AccessToken, Credentials, Tls};
-pub use writes::{encode_field_test, explain_old_node, name_failed_operation};
+pub use writes::{encode_field_test, name_failed_operation};
 
 /// Maximum number of bytes of one message to a server. A large batch (at most 4 MiB by default) is sent alone, and
 /// small calls share messages of at most 256 KiB. So this is enough even if an operator triples the maximum size of a

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use trivet_base::types::{
-    Action, BoundedIncrement, ChangeKind, ChangesRequest, Condition, Error, Limits, Operation, Read, ReadLevel,
-    Request, RequestId, Result, ScanBounds, ScanRequest, Test, Timestamp, Token, Write,
+    Action, ChangeKind, ChangesRequest, Condition, Error, Limits, Operation, Read, ReadLevel, Request, RequestId,
+    Result, ScanBounds, ScanRequest, Test, Timestamp, Token, Write,
 };
 
 use super::check::check;
@@ -81,8 +81,8 @@ impl Question for v1::IncrementRequest {
 
 impl Question for v1::IncrementAtLeastRequest {
     fn convert(self) -> Result<(String, Request)> {
-        let increment = BoundedIncrement { key: self.key, delta: self.delta, min: self.min };
-        Ok((self.table, Request::Write(increment.write(self.request.map(request_id)))))
+        let action = Action::Add { delta: self.delta, min: Some(self.min), max: None, ttl_ms: None };
+        Ok((self.table, single(self.request, self.key, action)))
     }
 }
 

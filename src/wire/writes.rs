@@ -5,14 +5,14 @@
 
 use bytes::Bytes;
 use trivet_base::types::{
-    Action, Comparison, Condition, Error, FieldChange, FieldEdit, FieldTest, Level, Operation, Reason, Request,
-    RequestId, Result, Test, Timestamp, Transaction, Write,
+    Action, Comparison, Condition, Error, FieldChange, FieldEdit, FieldTest, Operation, Request, RequestId, Result,
+    Test, Timestamp, Transaction, Write,
 };
 
 use super::proto::v1::{self, condition, field_change, field_test, operation};
 use super::questions::{Question, false_is_invalid, request_id};
 
-/// The suffix of the error for a call, a test or an action that the node does not know. It is the same in all releases.
+/// The suffix of the error for a test or an action that the node does not know.
 const NOT_KNOWN: &str = "or one this server does not know";
 
 impl Question for v1::WriteRequest {
@@ -197,30 +197,8 @@ pub fn name_failed_operation(response: &mut v1::WriteResponse, conditions: u32) 
     }
 }
 
-/// Explains the error of a node whose release does not know `request`. Other errors stay as they are.
-pub fn explain_old_node(error: Error, request: &Request) -> Error {
-    if error.reason != Reason::InvalidRequest || !error.message.ends_with(NOT_KNOWN) {
-        return error;
-    }
-
-    let lacking = match request {
-        Request::Transact(_) => "transactions",
-        Request::Scan(scan) if !scan.bounds.tests().is_empty() => "filters",
-        Request::Claim(_) | Request::Feed(_) => "links",
-        Request::Write(write) if write.level() >= Level::REPLACING => "replacements of values",
-        Request::Write(write) if write.level() >= Level::TRANSACTIONS => {
-            "patches, conditions on fields, increments with bounds and changes of a time to live"
-        }
-        _ => return error,
-    };
-    Error::invalid(format!(
-        "a node runs an older release that lacks {lacking}: upgrade all nodes, then run `trivet cluster upgrade`"
-    ))
-}
-
 #[cfg(test)]
 mod tests {
-    use trivet_base::types::Limits;
 
     use super::*;
 
@@ -232,14 +210,5 @@ mod tests {
             name_failed_operation(&mut response, 2);
             assert_eq!(response.observed.map(|observed| observed.operation), Some(operation));
         }
-    }
-
-    #[test]
-    fn the_refusal_of_an_older_node_names_the_upgrade() {
-        // An older node decodes a call that it does not know as an empty one.
-        let refusal = crate::call(v1::Call::default(), &Limits::default()).question.expect_err("it is empty");
-        let explained = explain_old_node(refusal.clone(), &Request::Transact(Transaction::default()));
-        assert!(explained.message.contains("lacks transactions: upgrade all nodes"), "{explained}");
-        assert_eq!(explain_old_node(refusal.clone(), &Request::Write(Write::default())), refusal);
     }
 }

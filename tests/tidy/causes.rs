@@ -19,10 +19,7 @@ const ALLOWED: &[&str] = &[
     "src/control/balancing/hot_keys.rs",
     "src/node/replicas/disk_space.rs",
     // The text comes from a node of an earlier release, and cannot change.
-    "src/base/types/mirror/cause.rs",
-    "src/control/catalog_writes/turns.rs",
     "src/wire/errors.rs",
-    "src/wire/writes.rs",
     // The text comes from a library that offers no value.
     "src/cli/link/define.rs",
     "src/link/bucket.rs",

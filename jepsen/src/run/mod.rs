@@ -33,7 +33,6 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
-use trivet::types::Level;
 
 use crate::cluster::{Machine, Needs};
 use crate::history::Stopwatch;
@@ -286,12 +285,7 @@ async fn all_runs(arguments: &Arguments, planned: Vec<plan::Planned>, ground: &A
             .iter()
             .fold(Needs { tls: planned.tls, ..Needs::default() }, |wants, nemesis| wants.and(nemesis.wants()));
         let names = if planned.mirror { vec![workload::mirror::NAME.to_owned()] } else { arguments.workload.clone() };
-        let mut workloads = workloads(&names)?;
-        // A rolling upgrade does not raise the feature level of the earlier release.
-        if wants.older && arguments.workload.is_empty() {
-            eprintln!("skipped: the workloads that need a newer feature level than the first");
-            workloads.retain(|workload| workload.level() == Level::FIRST);
-        }
+        let workloads = workloads(&names)?;
         let run = Run {
             name,
             workloads,

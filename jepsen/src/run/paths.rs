@@ -7,7 +7,6 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use tokio::sync::watch;
-use trivet::types::Level;
 
 use super::parameters::Run;
 use crate::cluster::Scraper;
@@ -33,8 +32,8 @@ pub(super) struct Paths([u64; PATHS.len()]);
 impl Paths {
     /// The least counts of a run that is not vacuous.
     pub(super) fn needed_by(run: &Run) -> Paths {
-        let transacts = run.workloads.iter().any(|workload| workload.level() >= Level::TRANSACTIONS);
-        let has_owner = !run.wants.older && run.workloads.iter().any(|workload| workload.has_owner());
+        let transacts = run.workloads.iter().any(|workload| workload.transacts());
+        let has_owner = run.workloads.iter().any(|workload| workload.has_owner());
         let needed = [transacts && run.nodes <= SHARING_NODES_MAX, transacts, has_owner, has_owner];
         Paths(needed.map(|is_needed| if is_needed { TAKEN_MIN } else { 0 }))
     }
@@ -130,10 +129,10 @@ mod tests {
     }
 
     #[test]
-    fn a_run_of_views_is_vacuous_without_local_reads_or_notices_unless_it_has_an_earlier_release() {
+    fn a_run_of_views_is_vacuous_without_local_reads_or_notices() {
         let views = needed("views", 3, false);
         assert_eq!(Paths([0, 0, 0, 9]).shortfalls(views), ["vacuous: 0 reads of local views; needed: 5"]);
         assert_eq!(Paths([0, 0, 9, 0]).shortfalls(views), ["vacuous: 0 notices of foreign writes; needed: 5"]);
-        assert_eq!(needed("views", 3, true), Paths::default());
+        assert_eq!(needed("views", 3, true), views);
     }
 }

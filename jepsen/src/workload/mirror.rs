@@ -14,9 +14,7 @@ use futures::future::{BoxFuture, join3, try_join, try_join_all};
 use rand::RngExt;
 use serde_json::{Value, json};
 use trivet::client::Client;
-use trivet::types::{
-    Action, Error, Level, Operation, ReadLevel, Row, ScanBounds, ScanRequest, Timestamp, Transaction, Write,
-};
+use trivet::types::{Action, Error, Operation, ReadLevel, Row, ScanBounds, ScanRequest, Timestamp, Transaction, Write};
 use trivet::wire::admin::NewTable;
 
 use super::access::{TIMEOUT, TableAccess};
@@ -62,8 +60,8 @@ impl Workload for Mirror {
         "a mirror shows whole cuts with a true lag; a switch loses nothing, and a rejoin saves what a promotion loses"
     }
 
-    fn level(&self) -> Level {
-        Level::MIRROR
+    fn transacts(&self) -> bool {
+        true
     }
 
     fn tables(&self) -> Vec<NewTable> {

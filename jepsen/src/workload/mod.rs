@@ -36,7 +36,6 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use tokio::sync::watch;
-use trivet::types::Level;
 use trivet::wire::admin::NewTable;
 
 use crate::check::Verdict;
@@ -77,12 +76,12 @@ pub trait Workload: Send + Sync {
     /// The guarantee that the workload checks, in one sentence.
     fn promise(&self) -> &'static str;
 
-    /// The feature level that the cluster must have.
-    fn level(&self) -> Level {
-        Level::FIRST
+    /// Whether the workload runs transactions.
+    fn transacts(&self) -> bool {
+        false
     }
 
-    /// Whether the workload gives a table an owner if the feature level allows it.
+    /// Whether the workload gives a table an owner.
     fn has_owner(&self) -> bool {
         false
     }

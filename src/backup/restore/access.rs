@@ -2,7 +2,7 @@
 
 use prost::Message;
 use trivet_base::access::{Keys, Need, Right};
-use trivet_base::types::{Error, Level, Reason, TableId};
+use trivet_base::types::{Error, Reason, TableId};
 use trivet_client::CallerRights;
 use trivet_wire::admin::NewTable;
 use trivet_wire::proto::v1::step::Request;
@@ -50,10 +50,6 @@ impl Restore<'_> {
 
     /// Finds out whether a change of the plan lacks an approval.
     pub(super) async fn check_approvals(&self, plan: &mut RestorePlan<'_>) -> Result<()> {
-        if self.client.level() < Level::APPROVALS {
-            return Ok(());
-        }
-
         match self.client.admin().check_approved(steps_of(plan)?).await {
             Err(error) if error.reason == Reason::ApprovalRequired => {
                 plan.lacks_approval = true;

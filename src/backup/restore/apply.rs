@@ -165,7 +165,7 @@ impl Restore<'_> {
         self.meter.set("renaming the restored tables".to_owned());
         let admin = self.client.admin();
         match admin.rename_tables(&renamings).await {
-            // The nodes have an older release, or one change of the catalog cannot hold so many tables.
+            // One change of the catalog cannot hold so many tables.
             Err(error) if error.reason == Reason::InvalidRequest => {
                 self.meter.note(&format!("the tables get their names one at a time: {}", error.message));
             }

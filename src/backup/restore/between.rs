@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use trivet_base::types::{Level, Timestamp};
+use trivet_base::types::Timestamp;
 
 use super::state::{RowCoverage, StateAtMoment, TableAtMoment, time_of};
 use super::{Restore, RestoreRequest};
@@ -89,7 +89,7 @@ pub async fn check_unrecorded_role(
         own_backups.filter(|backup| backup.version > moment).filter_map(|backup| backup.manifest.mirror_since_ms).min();
     let is_in_backups = mirror_since_ms.is_some_and(|since_ms| since_ms <= moment.millis());
 
-    let is_origin = job.client.cluster().to_string() == next.manifest.cluster && job.client.level() >= Level::MIRROR;
+    let is_origin = job.client.cluster().to_string() == next.manifest.cluster;
     let schema = if is_origin { job.client.admin().mirror_schema(None).await.ok() } else { None };
     let is_in_catalog = schema.is_some_and(|schema| schema.takeovers.lacking_state_at(moment).is_some());
 

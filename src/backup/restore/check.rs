@@ -31,7 +31,7 @@ impl Restore<'_> {
         let limits = self.client.admin().limits().await?;
         for table in &mut plan.tables {
             self.check_right_to_write(table, &rights).await?;
-            plan.notes.extend(self.check_rows(table, limits.as_ref()).await?);
+            self.check_rows(table, &limits).await?;
         }
 
         self.plan_localities(plan, &rights).await?;
@@ -154,35 +154,29 @@ impl Restore<'_> {
     }
 
     /// Reads all files of a table, and checks its rows against the limits of the cluster.
-    async fn check_rows(&self, table: &mut PlannedTable<'_>, limits: Option<&Limits>) -> Result<Option<String>> {
+    async fn check_rows(&self, table: &mut PlannedTable<'_>, limits: &Limits) -> Result<()> {
         let mut rows = ChainReader::read_changes(self, table).await?;
         let mut count = 0;
-        let mut note = None;
         let name = &table.names.original;
-        let assumed = limits.copied().unwrap_or_default();
 
         while let Some(file) = rows.next_file("checking").await? {
             let file = file.into_iter().filter(|row| !rows.has_expired(row));
             for row in file {
                 count += 1;
-                let Some(excess) = excess(&row, &assumed) else { continue };
+                let Some(excess) = excess(&row, limits) else { continue };
 
                 let key = text::show_within(&row.key, Some(KEY_SHOWN_MAX));
-                if limits.is_some() {
-                    let advice = format!("raise this setting on all nodes, or leave {name} out");
-                    return Err(BackupError::new(
-                        Cause::Refused,
-                        format!("the row {key} of {name} is too large: {excess}; {advice}"),
-                    ));
-                }
-                note = Some(format!(
-                    "the nodes do not report their limits; with the default ones, the row {key} of {name} fails: {excess}"
+
+                let advice = format!("raise this setting on all nodes, or leave {name} out");
+                return Err(BackupError::new(
+                    Cause::Refused,
+                    format!("the row {key} of {name} is too large: {excess}; {advice}"),
                 ));
             }
         }
 
         table.rows = count;
-        Ok(note)
+        Ok(())
     }
 }
 

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use trivet_base::access::{Keys, Need, Right};
 use trivet_base::catalog::change::FAMILY_TABLES_MAX;
-use trivet_base::types::{DeclaredLocalities, Level, Partitioning};
+use trivet_base::types::{DeclaredLocalities, Partitioning};
 use trivet_client::CallerRights;
 use trivet_client::leftovers::is_leftover;
 use trivet_wire::proto::v1::AlterTableRequest;
@@ -37,18 +37,6 @@ impl PlannedTable<'_> {
 impl Restore<'_> {
     /// Decides which families and owners the staging tables still need. Their names must be final.
     pub(super) async fn plan_localities(&self, plan: &mut RestorePlan<'_>, rights: &CallerRights) -> Result<()> {
-        if self.client.level() < Level::OWNERS {
-            let losing = plan.tables.iter().filter(|table| !table.locality.is_empty());
-            plan.notes.extend(losing.map(|table| {
-                format!(
-                    "{} loses its family and owner, which need feature level 5: after `trivet cluster upgrade`, set \
-                     them with `trivet table alter`",
-                    table.names.name
-                )
-            }));
-            return Ok(());
-        }
-
         let present = self.client.admin().declared_localities().await?;
         let staying = self.joinable_tables(plan, rights).await?;
         let families: Vec<_> = plan.tables.iter().map(|table| wanted_family(plan, table, &present)).collect();

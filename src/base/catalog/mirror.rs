@@ -9,8 +9,7 @@ use serde_json::json;
 use super::directory::{Directory, TableEntry};
 use super::rows::{Counter, RowKey};
 use crate::types::{
-    LEASES_TABLE, Level, LinkId, MirrorRow, MirrorSchema, MirroredTable, SeenRequests, ShardSurvey, TableId,
-    is_mirrored,
+    LEASES_TABLE, LinkId, MirrorRow, MirrorSchema, MirroredTable, SeenRequests, ShardSurvey, TableId, is_mirrored,
 };
 
 /// The name under which the catalog keeps the request ids of a former primary. No table can have it.
@@ -30,7 +29,7 @@ impl Directory {
     /// The mirror row, if its role refuses the writes of clients to this table. Only a primary grants leases.
     pub fn refusing_mirror(&self, table: TableId) -> Option<&MirrorRow> {
         let row = self.passive_mirror()?;
-        let has_leases = self.level().level >= Level::MIRROR_PROMISES && self.named(LEASES_TABLE) == Some(table);
+        let has_leases = self.named(LEASES_TABLE) == Some(table);
         (has_leases || self.has_mirrored_rows(table)).then_some(row)
     }
 
@@ -58,16 +57,12 @@ impl Directory {
         (self.cluster(), recovered_ms, self.next_id(Counter::Table)).hash(&mut hasher);
         for id in self.tables().map(|entry| entry.descriptor.id) {
             (id, self.version(&RowKey::Table(id))).hash(&mut hasher);
-            // Without the row, nodes of version 0.5.0 must compute the same fingerprint.
             if let Some(version) = self.version(&RowKey::Locality(id)) {
                 version.hash(&mut hasher);
             }
         }
-        // Below this level, nodes of version 0.4.0 must compute the same fingerprint.
         let level = self.level().level;
-        if level >= Level::MIRROR_PROMISES {
-            level.0.hash(&mut hasher);
-        }
+        level.0.hash(&mut hasher);
         let fingerprint = hasher.finish();
 
         let describe = |entry: &Arc<TableEntry>| MirroredTable {
@@ -76,7 +71,7 @@ impl Directory {
             created: self.created(entry.descriptor.id),
         };
         let tables = (known != Some(fingerprint)).then(|| self.mirrored_tables().map(describe).collect());
-        let localities = (tables.is_some() && level >= Level::OWNERS).then(|| self.declared_localities(is_mirrored));
+        let localities = tables.is_some().then(|| self.declared_localities(is_mirrored));
         let cluster = self.cluster().unwrap_or_default();
         let row = self.mirror().cloned();
         let unmirrored = self.tables().map(|entry| &entry.descriptor).filter(|table| !is_mirrored(&table.name));

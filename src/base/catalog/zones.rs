@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::directory::Directory;
 use super::rows::{NodeRow, NodeState};
-use crate::types::{Evacuation, LeaderPriority, Level, NodeId, ShardDescriptor, ShardId};
+use crate::types::{Evacuation, LeaderPriority, NodeId, ShardDescriptor, ShardId};
 
 /// With fewer zones, one of them always has half of a group's voters.
 const SAFE_ZONES_MIN: usize = 3;
@@ -57,9 +57,9 @@ impl Directory {
         self.zones().active(now_ms).find(|evacuation| evacuation.site.contains(node, &row.zone))
     }
 
-    /// How much a node should lead. Below [`Level::ZONES`], all nodes have the same priority.
+    /// How much a node should lead.
     pub fn leader_priority(&self, node: NodeId, now_ms: u64) -> LeaderPriority {
-        match self.node(node).filter(|_| self.level().level >= Level::ZONES) {
+        match self.node(node) {
             Some(_) if self.evacuation_of(node, now_ms).is_some() => LeaderPriority::Evacuated,
             Some(row) if row.standing == NodeState::Draining => LeaderPriority::Draining,
             Some(row) if self.zones().preferred.as_ref() == Some(&row.zone) => LeaderPriority::Preferred,

@@ -5,12 +5,9 @@ use super::filter::RowFilter;
 use super::json_types::JsonTypes;
 use super::predicate::Predicate;
 use super::surprises::{RowOutcome, Surprises, places};
-use crate::types::Level;
 
 /// In the byte of a test: at least one row was examined.
 const EXAMINED: u8 = 1 << 6;
-/// In the byte of a test: the path has met a list, which the filter may not enter.
-const SKIPPED_LIST: u8 = 1 << 7;
 
 /// What the examined rows have had at the path of each test. The default is that of a scan that begins.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -51,7 +48,7 @@ impl Evidence {
 
     /// The warnings that hold for the rows so far. A further row can disprove them.
     pub fn doubts(&self, filter: &RowFilter<'_>) -> Vec<String> {
-        let examined = self.of_tests(filter).filter(|(_, bits)| bits & (EXAMINED | SKIPPED_LIST) == EXAMINED);
+        let examined = self.of_tests(filter).filter(|(_, bits)| bits & EXAMINED != 0);
         let doubts = examined.filter_map(|(test, bits)| match JsonTypes::from_bits(bits) {
             found if found.is_empty() => {
                 Some(format!("no examined row has the field {}: check its name in the filter", test.written.path))
@@ -59,19 +56,6 @@ impl Evidence {
             found => found.mismatch(test.operand_types, &test.written.path, "the examined rows"),
         });
         doubts.collect()
-    }
-
-    /// A warning for each test that has met a list without entering it.
-    pub fn skipped_lists(&self, filter: &RowFilter<'_>) -> Vec<String> {
-        let warning = |(test, _): (&Predicate<'_>, u8)| {
-            format!(
-                "{} leads into a list, and filters test its elements only from feature level {}: name an element by \
-                 its index, or finish the upgrade with `trivet cluster upgrade`",
-                test.written.path,
-                Level::LIST_FILTERS.0
-            )
-        };
-        self.of_tests(filter).filter(|(_, bits)| bits & SKIPPED_LIST != 0).map(warning).collect()
     }
 
     /// A warning for each test whose SQL twin would have treated a row of this page differently.
@@ -84,8 +68,8 @@ impl Evidence {
         places(self.surprises.note(tests, outcome)).for_each(|place| self.settle(place));
     }
 
-    pub(super) fn note(&mut self, place: usize, found: JsonTypes, has_skipped_list: bool) {
-        self.seen[place] |= found.bits() | EXAMINED | if has_skipped_list { SKIPPED_LIST } else { 0 };
+    pub(super) fn note(&mut self, place: usize, found: JsonTypes) {
+        self.seen[place] |= found.bits() | EXAMINED;
     }
 
     fn of_tests<'f, 'a>(&self, filter: &'f RowFilter<'a>) -> impl Iterator<Item = (&'f Predicate<'a>, u8)> {

@@ -20,7 +20,6 @@ const MET_LIST: u8 = 1 << 7;
 /// A parsed filter.
 pub struct RowFilter<'a> {
     tests: Vec<Predicate<'a>>,
-    enters_lists: bool,
 }
 
 /// What a value has at the paths: one byte for each test, with its [`JsonTypes`] and two flags.
@@ -61,12 +60,7 @@ impl<'a> RowFilter<'a> {
             return Err(Error::invalid(format!("a filter has at most {FILTER_TESTS_MAX} tests: shorten it")));
         }
         let tests = tests.iter().map(|test| Predicate::parse(test, sort_text)).collect::<Result<_>>()?;
-        Ok(RowFilter { tests, enters_lists: true })
-    }
-
-    /// The filter as nodes of 0.5 apply it: only an index leads into a list.
-    pub fn without_lists(self) -> RowFilter<'a> {
-        RowFilter { enters_lists: false, ..self }
+        Ok(RowFilter { tests })
     }
 
     /// The tests, in their written order.
@@ -86,11 +80,11 @@ impl<'a> RowFilter<'a> {
         for (place, (test, bits)) in self.tests.iter().zip(findings.unwrap_or_default().to_le_bytes()).enumerate() {
             let found = JsonTypes::from_bits(bits);
             let has_met_list = bits & MET_LIST != 0;
-            evidence.note(place, found, has_met_list && !self.enters_lists);
+            evidence.note(place, found);
             outcome.failed |= u16::from(!test.passes(found, bits & MATCHED != 0)) << place;
             outcome.missing |= u16::from(found.is_empty()) << place;
             outcome.null |= u16::from(found == JsonTypes::NULL) << place;
-            outcome.in_lists |= u16::from(has_met_list && self.enters_lists) << place;
+            outcome.in_lists |= u16::from(has_met_list) << place;
         }
 
         if findings.is_some() {
@@ -158,8 +152,7 @@ impl<'a> RowFilter<'a> {
                 inner
             } else {
                 let mut inner = self.advanced(paths, |step| path::index(step) == Some(index));
-                for place in paths.places().filter(|&place| self.enters_lists && self.means_all_elements(paths, place))
-                {
+                for place in paths.places().filter(|&place| self.means_all_elements(paths, place)) {
                     inner.tests |= 1 << place;
                 }
                 inner

@@ -33,7 +33,7 @@ pub struct FilteredBounds {
 
 impl ScanBounds {
     /// Selects only the rows that pass all these tests, and those of earlier calls. A value that is no JSON object
-    /// passes no test. The nodes still read all rows within the bounds. Needs feature level 4.
+    /// passes no test. The nodes still read all rows within the bounds.
     ///
     /// From level 5 on, a path also leads into lists: a comparison passes if any element passes, and `!=` if no element
     /// is equal. A test that cannot work gives a [warning](super::Page::warnings).
@@ -68,7 +68,7 @@ impl FieldTest {
         FieldTest { path: path.to_owned(), comparison, operand: operand.into().to_string().into() }
     }
 
-    /// Passes if the field equals one of at most 100 values. Only for filters; needs feature level 5.
+    /// Passes if the field equals one of at most 100 values. Only for filters.
     pub fn one_of(path: &str, values: impl IntoIterator<Item = impl Into<serde_json::Value>>) -> FieldTest {
         FieldTest::compare(path, Comparison::Equal, values.into_iter().collect::<serde_json::Value>())
     }

@@ -14,7 +14,6 @@ mod feed;
 mod fields;
 mod filter;
 mod ids;
-mod increment;
 mod level;
 mod limits;
 mod link;
@@ -51,7 +50,6 @@ pub use feed::{Claim, ClaimedShard, FEED_BYTES_MAX, FEED_POSITION_BYTES_MAX, FEE
 pub use fields::{Comparison, FieldChange, FieldEdit, FieldTest};
 pub use filter::FilteredBounds;
 pub use ids::{ClusterId, Epoch, Incarnation, NodeId, ReplicaId, ShardId, Slot, TableId};
-pub use increment::BoundedIncrement;
 pub use level::Level;
 pub use limits::{Limits, SHARDS_MAX};
 pub use link::{

@@ -148,7 +148,7 @@ codes! {
         "Keep clients away from the old primary, or run `trivet mirror fence` there. The problem ends when a runner \
          reaches it. If it is lost for good, run `trivet mirror drop`.";
     ZoneCritical = "ZONE_CRITICAL", Warning, "There are three or more zones, but the loss of one would stop a shard.",
-        "Wait while the cluster moves votes and replicas; the catalog needs feature level 4 for that. If the problem \
+        "Wait while the cluster moves votes and replicas. If the problem \
          stays, run `trivet cluster resume`, add nodes to the other zones, or give the table three replicas.";
     ReplicaLags = "REPLICA_LAGS", Error, "A voter lacks acknowledged writes, or is not open yet.",
         "Stop no other node until it has caught up. If that takes long, check the disk and the network of its node, \

@@ -10,8 +10,8 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use super::{
-    Claim, ClaimedShard, ClusterId, Epoch, Fed, Feed, FieldChange, FieldTest, FilteredBounds, Level, Lookup, NodeId,
-    ShardId, Timestamp, Transaction, ViewKey,
+    Claim, ClaimedShard, ClusterId, Epoch, Fed, Feed, FieldChange, FieldTest, FilteredBounds, Lookup, NodeId, ShardId,
+    Timestamp, Transaction, ViewKey,
 };
 
 /// Identifies one logical write, so that a retry has no second effect (after RIFL, Lee et al. 2015).
@@ -42,21 +42,6 @@ impl Write {
     pub fn keys(&self) -> impl Iterator<Item = &Bytes> {
         let written = self.operations.iter().map(|operation| &operation.key);
         written.chain(self.conditions.iter().map(|condition| &condition.key))
-    }
-
-    /// The feature level that a cluster needs for this batch.
-    pub fn level(&self) -> Level {
-        let is_new =
-            |action: &Action| matches!(action, Action::Add { .. } | Action::Patch { .. } | Action::Expire { .. });
-        let compares_field = self.conditions.iter().any(|condition| matches!(condition.test, Test::Field(_)));
-
-        if self.operations.iter().any(|operation| matches!(operation.action, Action::Replace { .. })) {
-            Level::REPLACING
-        } else if compares_field || self.operations.iter().any(|operation| is_new(&operation.action)) {
-            Level::TRANSACTIONS
-        } else {
-            Level::FIRST
-        }
     }
 }
 

@@ -24,7 +24,7 @@ const COLUMNS: [(&str, &str); 10] = [
     ("degraded", "degraded"),
 ];
 
-/// Counts what buyers and workers report, and remembers the winners for the proof.
+/// Counts what buyers report, and remembers the winners for the proof.
 pub struct Board(Mutex<SaleFigures>);
 
 #[derive(Default)]
@@ -78,12 +78,6 @@ impl Board {
     /// The buyers who were promised an item, sorted.
     pub fn winners(&self) -> Vec<String> {
         self.0.lock().winners.iter().cloned().collect()
-    }
-
-    /// Number of winners without an order.
-    pub fn open_orders(&self) -> usize {
-        let figures = self.0.lock();
-        figures.winners.difference(&figures.ordered).count()
     }
 
     /// Prints a row each second. Ends only with an error.

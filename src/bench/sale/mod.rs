@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::{StreamExt, TryStreamExt};
-use trivet_base::runtime::{Clock, sleep, sleep_until, spawn};
+use trivet_base::runtime::{Clock, sleep_until, spawn};
 use trivet_client::Options;
 
 use self::shop::Shop;
@@ -22,17 +22,12 @@ use trivet_cli::common::time;
 const VISITS_MAX: usize = 8_192;
 /// Size of the shop's near cache, in bytes.
 const NEAR_BYTES: usize = 1 << 20;
-/// The sale stops waiting for its orders if none is created for this long.
-const STALLED_MAX: Duration = Duration::from_secs(60);
-/// How often the sale checks whether all orders exist.
-const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Runs a flash sale, and proves that it made exactly one order for each item. Exits with 6 if it did not.
 ///
 /// Each buyer reads the stock from a near cache, gets recommendations unless the rule `recommendations` is off, and tries
 /// to check out an item. The sale uses the table `sale` and the tables of `trivet order setup --checkout`. Its orders
-/// stay there, unpaid. Below feature level 3, buyers reserve items, and workers create the orders through the
-/// queue `sale`.
+/// stay there, unpaid.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet bench sale --buyers 5000 --items 500 --time 10s")]
 pub struct Args {
@@ -56,11 +51,9 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
     let options = Options { deadline: global.deadline, near_cache_bytes: NEAR_BYTES, ..Options::default() };
     let shop = Arc::new(Shop::open(global.connect_with(options).await?, args.items).await?);
 
-    // Only `sell` ends without an error. That stops the other three.
+    // Only `sell` ends without an error. That stops the board.
     tokio::select! {
         ended = sell(&shop, args) => ended?,
-        ended = shop.relay() => ended?,
-        ended = shop.fulfil() => ended?,
         ended = shop.board.show(global.json()) => ended?,
     }
     shop.board.print(global.json())?;
@@ -74,7 +67,7 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
     Ok(if proof.holds() { Exit::Ok } else { Exit::Mismatch })
 }
 
-/// Lets all buyers visit the shop, and waits until the workers have finished.
+/// Lets all buyers visit the shop.
 async fn sell(shop: &Arc<Shop>, args: &Args) -> Ended<()> {
     let clock = &Clock::system();
     let begun = clock.now();
@@ -93,16 +86,5 @@ async fn sell(shop: &Arc<Shop>, args: &Args) -> Ended<()> {
         let visited = spawn(async move { shop.visit(buyer).await }).await;
         Ok(visited.map_err(|error| Stop::error(format!("a buyer failed: {error}")))??)
     };
-    arrivals.try_for_each_concurrent(VISITS_MAX, visit).await?;
-
-    let Some(queue) = &shop.queue else { return Ok(()) };
-    let mut open = shop.board.open_orders();
-    let mut since = clock.now();
-    while (open > 0 || queue.is_empty().await != Ok(true)) && clock.now() < since + STALLED_MAX {
-        sleep(POLL_INTERVAL).await;
-        if std::mem::replace(&mut open, shop.board.open_orders()) != open {
-            since = clock.now();
-        }
-    }
-    Ok(())
+    arrivals.try_for_each_concurrent(VISITS_MAX, visit).await
 }

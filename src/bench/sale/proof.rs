@@ -21,16 +21,14 @@ pub struct SaleProof {
 
 /// Reads the stock, the reservations, and every row of the table of orders.
 pub async fn collect(shop: &Shop, items: u32) -> Result<SaleProof> {
-    let stock = retry_during_outage(|| shop.stock.0.get(shop.stock.1.clone())).await?.body;
+    let stock = retry_during_outage(|| shop.stock.get(shop.item.clone())).await?.body;
     let stock = stock.and_then(|row| std::str::from_utf8(&row.value).ok()?.parse().ok());
 
-    let of_reservation = |value: &[u8]| Some(value.escape_ascii().to_string());
     let of_order = |value: &[u8]| {
         let order: Value = serde_json::from_slice(value).ok()?;
         (order["items"][0]["product_id"] == *shop.item)
             .then(|| order["user_id"].as_str().unwrap_or_default().to_owned())
     };
-    let reserved = ScanBounds::Prefix(shop.reservations().into());
     let all_orders = shop.client.table(ORDERS);
 
     // An unpaid checkout has a row beside its order, which lists the items that it has taken.
@@ -39,16 +37,13 @@ pub async fn collect(shop: &Shop, items: u32) -> Result<SaleProof> {
         (taken["products"][&shop.item] == 1).then(|| taken["buyer"].as_str().unwrap_or_default().to_owned())
     };
 
-    let reservations = match shop.queue {
-        Some(_) => retry_during_outage(|| buyers(&shop.table, reserved.clone(), &of_reservation)).await?,
-        None => retry_during_outage(|| buyers(&all_orders, ScanBounds::All, &of_checkout)).await?,
-    };
-    let orders = retry_during_outage(|| buyers(&all_orders, ScanBounds::All, &of_order)).await?;
+    let reservations = retry_during_outage(|| buyers(&all_orders, &of_checkout)).await?;
+    let orders = retry_during_outage(|| buyers(&all_orders, &of_order)).await?;
     Ok(SaleProof { items, stock, winners: shop.board.winners(), reservations, orders })
 }
 
-async fn buyers(table: &Table, bounds: ScanBounds, of: &dyn Fn(&[u8]) -> Option<String>) -> Result<Vec<String>> {
-    let mut scan = table.scan(bounds);
+async fn buyers(table: &Table, of: &dyn Fn(&[u8]) -> Option<String>) -> Result<Vec<String>> {
+    let mut scan = table.scan(ScanBounds::All);
     let mut buyers = Vec::new();
     while let Some(page) = scan.next_page().await? {
         buyers.extend(page.body.rows.iter().filter_map(|row| of(row.value.as_ref()?)));

@@ -7,7 +7,7 @@ use std::time::Duration;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use trivet_base::catalog::change::LINKS_MAX;
-use trivet_base::types::{ConnectionKind, Level, Link, LinkReport, LinkState};
+use trivet_base::types::{ConnectionKind, Link, LinkReport, LinkState};
 use trivet_client::Admin;
 use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{ChangeLinkRequest, CreateLinkRequest, LinkAction, ObjectKind};
@@ -16,6 +16,9 @@ use super::file::Name;
 use super::link_effects;
 use super::plan::ApplyPlan;
 use crate::common::exit::{Ended, Stop};
+
+/// Up to this number of tables, a link without `include` is altered without a confirmation.
+const UNCONFIRMED_TABLES_MAX: usize = 64;
 
 /// Drops links. This comes early, because an old link can prevent a new link or the time to live of its table.
 pub fn drops(plan: &mut ApplyPlan<'_>) -> Ended<()> {
@@ -55,7 +58,7 @@ fn changes_in_place(plan: &ApplyPlan<'_>, name: &str, old: &Link, new: &Link) ->
         let expires = plan.file.tables.values().any(|it| it.new.name == table && it.ttl_ms.is_some());
         expires || plan.file.links.iter().any(|(other, link)| is_fed(link) && other.get_ref().as_str() < name)
     };
-    plan.options.level >= Level::LINK_CHANGES && old.fixed_difference(new, name).is_none() && !freed.any(is_needed)
+    old.fixed_difference(new, name).is_none() && !freed.any(is_needed)
 }
 
 /// Refuses a new link that takes the folder of a link that the plan drops. It would stop at that link's manifests.
@@ -111,15 +114,12 @@ pub fn creations(plan: &mut ApplyPlan<'_>) -> Ended<()> {
             continue;
         }
 
-        if let Err(error) = plan.options.level.require(link.required_level(), "links") {
-            plan.refuse(place, error.message);
-        }
-
         link_effects::refuse_shared_tables(plan, place, link)?;
 
         // Programs apply definitions without `include` unattended, so these get warnings instead of a confirmation.
         let mut losses = old.map(|old| link_effects::losses(plan, old, link)).unwrap_or_default();
-        if link.required_level() < Level::LINK_COLUMNS {
+        let lists_columns = link.tables.values().any(|table| !table.include.is_empty());
+        if !lists_columns && link.tables.len() <= UNCONFIRMED_TABLES_MAX {
             losses.drain(..).for_each(|loss| plan.warn(place, loss));
         }
 

@@ -24,10 +24,6 @@ pub async fn localities(plan: &mut ApplyPlan<'_>, admin: &Admin) -> Ended<()> {
 
     let mut present = admin.declared_localities().await?;
     for (place, change) in declared {
-        if let Err(error) = change.check_level(plan.options.level) {
-            plan.refuse(place, error.message);
-            continue;
-        }
         if let Some(beside) = &change.beside {
             family(plan, place, beside, &mut present)?;
         }

@@ -1,6 +1,6 @@
 //! Lets the cluster check a plan before any step runs, so that a file is rarely applied in part.
 //!
-//! Tables depend on the nodes and the feature level, links on the runners and on other links, and all steps on approvals.
+//! Tables depend on the nodes, links on the runners and on other links, and all steps on approvals.
 
 use serde::Deserialize;
 use serde_json::Value;

@@ -19,7 +19,7 @@ pub struct RowRules<'a> {
     rules: BTreeMap<String, Rule>,
     /// The number of calls that each limit has counted, by the name of its rule and the length of its period.
     counts: BTreeMap<(String, Duration), u32>,
-    /// The address from which the nodes receive the calls. Nodes of 0.4.0 do not report it.
+    /// The address from which the nodes receive the calls.
     address: Option<IpAddr>,
     global: &'a Global,
     now_ms: u64,

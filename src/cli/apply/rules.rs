@@ -51,10 +51,6 @@ pub async fn rules(plan: &mut ApplyPlan<'_>, admin: &Admin) -> Ended<()> {
         }
 
         if old != Some(&rule) {
-            if let Err(error) = rule.require_level(name, plan.options.level) {
-                plan.refuse(place, error.message);
-            }
-
             let mut definition = rule_definition(&rule);
             let lasts = written.lasts.as_deref().filter(|_| old.is_none_or(|old| old.until_ms != rule.until_ms));
             if let (Some(lasts), Some(fields)) = (lasts, definition.as_object_mut()) {

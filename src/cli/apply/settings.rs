@@ -1,7 +1,7 @@
 //! Plans the step for the settings. Only the nodes know the keys and their ranges, so a dry run checks the new values.
 
 use serde_json::json;
-use trivet_base::types::{Error, Level, Reason};
+use trivet_base::types::{Error, Reason};
 use trivet_client::Admin;
 use trivet_wire::admin::SettingsChange;
 use trivet_wire::proto::v1::ObjectKind;
@@ -45,7 +45,7 @@ pub async fn settings(plan: &mut ApplyPlan<'_>, admin: &Admin) -> Ended<()> {
 
 /// Adds the line of the setting that the nodes refuse. A dry run of each single setting finds it.
 async fn locate(error: Error, plan: &ApplyPlan<'_>, admin: &Admin) -> Stop {
-    if error.reason != Reason::InvalidRequest || plan.options.level < Level::SETTINGS {
+    if error.reason != Reason::InvalidRequest {
         return error.into();
     }
 

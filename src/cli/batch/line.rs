@@ -209,7 +209,6 @@ impl Line {
         } else if self.increment.is_some() {
             let delta = self.by.take().unwrap_or(1);
             match (self.min.take(), self.max.take(), self.ttl_ms()?) {
-                // This form works at every feature level.
                 (None, None, None) => Action::Increment { delta },
                 (min, max, ttl_ms) => Action::Add { delta, min, max, ttl_ms },
             }

@@ -29,6 +29,6 @@ impl<'a> DryRun<'a> {
 
     /// `None` if no node reports its limits.
     async fn fetch(&self) -> Option<Limits> {
-        self.global.connect().await.ok()?.admin().limits().await.ok()?
+        self.global.connect().await.ok()?.admin().limits().await.ok()
     }
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use trivet_base::types::{Level, MirrorRole};
+use trivet_base::types::MirrorRole;
 use trivet_client::Client;
 
 /// How long a command waits for the role.
@@ -10,8 +10,5 @@ const ROLE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The role of the cluster, if it has one and reports it. The nodes enforce the role in any case.
 pub async fn role(client: &Client) -> Option<MirrorRole> {
-    if client.level() < Level::MIRROR {
-        return None;
-    }
     Some(client.admin().within(ROLE_TIMEOUT).mirror().await.ok()??.row.role)
 }

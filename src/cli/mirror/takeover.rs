@@ -136,7 +136,7 @@ async fn await_review(watch: &MirrorWatch, deadline: Instant) -> MirrorReport {
     reviewed.await.unwrap_or_else(|_| watch.first.clone())
 }
 
-/// Whether the runner has looked at both clusters since the command began, or is too old to do so.
+/// Whether the runner has looked at both clusters since the command began, or has no review at all.
 fn is_reviewed(watch: &MirrorWatch, report: &MirrorReport) -> bool {
     report.status.review.as_ref().is_none_or(|review| review.began_ms >= watch.first.now_ms)
 }

@@ -36,7 +36,7 @@ pub(super) fn findings(status: &ClusterStatus) -> String {
 
 /// A line for each node whose calls are missing in a report.
 pub fn missing_nodes(nodes: &[NodeId]) -> String {
-    let why = "it does not respond or runs an older build; see `trivet cluster status`";
+    let why = "it does not respond; see `trivet cluster status`";
     nodes.iter().map(|node| format!("trivet: the calls of node {} are missing: {why}\n", node.0)).collect()
 }
 

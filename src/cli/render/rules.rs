@@ -29,7 +29,7 @@ pub fn rules(set: &RuleSet, now_ms: u64) -> String {
 pub fn ending_switch(name: &str) -> String {
     format!(
         "after its `until`, the switch {name} counts as missing, so `is_on` is true for all users: to turn it off then, \
-         use `trivet rule on {name} --for DURATION` with nodes of 0.5 or later"
+         use `trivet rule on {name} --for DURATION`"
     )
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
-use trivet_base::types::{Level, Link};
+use trivet_base::types::Link;
 use trivet_client::Client;
 use trivet_projection::Definition;
 use trivet_wire::proto::v1::{CatalogObject, ObjectKind};
@@ -32,7 +32,7 @@ pub fn warning(view: &Definition, links: &BTreeMap<String, Link>) -> Option<Stri
 /// The warning about a definition with the cluster's links. `None` also if the caller cannot read them.
 pub async fn find(client: &Client, definition: &str) -> Option<String> {
     let view = Definition::parse_without_expressions(definition).ok()?;
-    if !view.whole_transactions || view.source_tables().len() < 2 || client.level() < Level::LINKS {
+    if !view.whole_transactions || view.source_tables().len() < 2 {
         return None;
     }
 

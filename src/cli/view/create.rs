@@ -216,7 +216,7 @@ async fn build(
     let mut view = client.admin().create_view(request).await?;
     printed.print_remarks(&view);
     printed.print_links(client, &view.definition).await;
-    // A node of version 0.4.0 sends no findings.
+    // A node sends no findings if its sample is late.
     if let (None, Ok(parsed)) = (&view.documents, Definition::parse_without_expressions(&view.definition)) {
         printed.print(&parsed.remarks(&[], Edition::of_level(client.level())));
     }

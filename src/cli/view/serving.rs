@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 use serde_json::Value;
-use trivet_base::types::{Edition, Level, Result};
+use trivet_base::types::{Edition, Result};
 use trivet_client::Client;
 use trivet_projection::Definition;
 use trivet_wire::proto::v1::{CatalogObject, ObjectKind};
@@ -18,18 +18,7 @@ pub struct ServingView {
 impl ServingView {
     /// All views that the caller sees.
     pub async fn list(client: &Client) -> Result<Vec<ServingView>> {
-        if client.level() >= Level::TRANSACTIONS {
-            return Ok(client.admin().objects().await?.objects.iter().filter_map(ServingView::from_object).collect());
-        }
-
-        // Below this level, a node may be too old to list objects, and no view has expiring rows.
-        let mut views = Vec::new();
-        for view in client.admin().views().await? {
-            let definition = Definition::parse_without_expressions(&view.definition).ok();
-            let serving = definition.filter(|definition| definition.name == view.table.table.name);
-            views.extend(serving.map(|definition| ServingView { definition, edition: Edition::Third }));
-        }
-        Ok(views)
+        Ok(client.admin().objects().await?.objects.iter().filter_map(ServingView::from_object).collect())
     }
 
     /// `None` if the object is no view, or if this build cannot read its definition.

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use indicatif::ProgressBar;
-use trivet_base::types::{Epoch, Error, Level, Reason, ShardId};
+use trivet_base::types::{Epoch, Error, Reason, ShardId};
 use trivet_client::Client;
 use trivet_wire::admin::{ViewState, ViewVerification};
 
@@ -126,16 +126,12 @@ async fn compare(client: &Client, args: &Verify, bar: &ProgressBar) -> Ended<Vec
     Err(Error::new(Reason::Conflict, text).into())
 }
 
-/// Compares all shards in one call. Returns no results if the cluster cannot report them, or not within the deadline.
+/// Compares all shards in one call. Returns no results if that does not end within the deadline.
 async fn compare_at_once(
     client: &Client,
     args: &Verify,
     bar: &ProgressBar,
 ) -> Ended<BTreeMap<ShardId, ViewVerification>> {
-    if client.level() < Level::SHARD_RESULTS {
-        return Ok(BTreeMap::new());
-    }
-
     bar.set_message("all shards");
     match client.admin().within(VERIFY_TIME).verify_view(&args.name, None, args.repair).await {
         Ok(found) => Ok(found.shards.into_iter().collect()),

@@ -15,7 +15,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use trivet_base::fingerprint::FingerprintText;
-use trivet_base::types::{Change, ChangeKind, Level, ScanBounds, Timestamp};
+use trivet_base::types::{Change, ChangeKind, ScanBounds, Timestamp};
 use trivet_client::Client;
 
 use self::consumer::Consumer;
@@ -187,7 +187,7 @@ fn report_reachability(is_late: bool) {
 
 /// Warns if the changes of a view lack fields that its reads have. A failed check must not stop the watch.
 async fn warn_of_fetches(client: &Client, name: &str) {
-    if client.level() < Level::VIEW_CUTS || !client.table(name).is_view() {
+    if !client.table(name).is_view() {
         return;
     }
     let objects = client.admin().within(FETCH_CHECK_TIMEOUT).objects().await.unwrap_or_default().objects;

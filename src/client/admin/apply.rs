@@ -7,7 +7,8 @@ use trivet_wire::admin::NewView;
 use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{ListObjectsRequest, ListObjectsResponse, RunStepRequest, Step};
 
-use crate::admin::{Admin, Presence, READ_ATTEMPT_MAX};
+use crate::admin::{Admin, Presence};
+use crate::channel::unary::CallKind;
 
 impl Admin {
     /// Returns the settings, tables, views, roles, links and rules that this client may see, with every change that was
@@ -17,12 +18,7 @@ impl Admin {
         while all.more {
             let (after_kind, after_name) =
                 all.objects.last().map(|last| (last.kind, last.name.clone())).unwrap_or_default();
-            let request = &ListObjectsRequest { after_kind, after_name };
-            let mut part = self
-                .ask(Some(READ_ATTEMPT_MAX), |node, until| async move {
-                    node.read_from_newer_build(request.clone(), until).await
-                })
-                .await?;
+            let mut part = self.read(ListObjectsRequest { after_kind, after_name }).await?;
 
             all.objects.append(&mut part.objects);
             all = ListObjectsResponse { objects: all.objects, ..part };
@@ -38,13 +34,13 @@ impl Admin {
         self.send_step(&RunStepRequest { step: Some(step.clone()), ..RunStepRequest::default() }).await
     }
 
-    /// Returns the edition of each view, by name. Nodes of 0.4.0 report none.
+    /// Returns the edition of each view, by name.
     pub async fn view_editions(&self) -> Result<BTreeMap<String, Edition>> {
         let objects = self.objects().await?.objects;
         Ok(objects.into_iter().filter_map(|object| Some((object.name, Edition::from(object.edition?)))).collect())
     }
 
-    /// Like [`Admin::create_view`], for the view `name` that follows the rules of this edition. Needs feature level 4.
+    /// Like [`Admin::create_view`], for the view `name` that follows the rules of this edition.
     pub async fn restore_view(&self, name: &str, view: NewView, edition: Edition) -> Result<()> {
         let dry_run = view.dry_run;
         let step = Some(Step { expected: Vec::new(), request: Some(Request::CreateView(view.encode())) });
@@ -60,7 +56,7 @@ impl Admin {
         let relabel =
             |error: Error, kind, reason| if error.kind() == kind { Error::new(reason, error.message) } else { error };
         let repeated = self.ask(None, |node, until| async move {
-            let response = node.read_from_newer_build(step.clone(), until).await;
+            let response = node.send(step.clone(), CallKind::Read, until).await;
             response.map(drop).map_err(|error| relabel(error, Kind::Undetermined, Reason::NoQuorum))
         });
 

@@ -5,23 +5,19 @@ use trivet_base::types::{Limits, Result};
 use trivet_wire::admin::{AccessEntry, Renaming};
 use trivet_wire::proto::v1;
 
-use crate::admin::{Admin, READ_ATTEMPT_MAX};
+use crate::admin::Admin;
 
 impl Admin {
-    /// Returns the limits on writes that one of the nodes checks. The limits on reads have their default values. `None`
-    /// if the node's release does not report its limits.
-    pub async fn limits(&self) -> Result<Option<Limits>> {
-        let limits = self.ask(Some(READ_ATTEMPT_MAX), |node, until| async move {
-            node.read_if_known(v1::LimitsRequest {}, until).await
-        });
-        Ok(limits.await?.map(Into::into))
+    /// Returns the limits on writes that one of the nodes checks. The limits on reads have their default values.
+    pub async fn limits(&self) -> Result<Limits> {
+        self.read(v1::LimitsRequest {}).await.map(Into::into)
     }
 
     /// Renames tables and views, all together or not at all. One may get the name that another gives up.
     ///
     /// Errors: `UNKNOWN_TABLE` if a table no longer has its name; `TABLE_EXISTS`; `TABLE_IN_USE` for a view that is
-    /// being replaced, or a table that links need; `INVALID_REQUEST`, also for too many tables and from nodes of older
-    /// releases; `RESULT_UNDETERMINED` if the node failed during the call.
+    /// being replaced, or a table that links need; `INVALID_REQUEST`, also for too many tables; `RESULT_UNDETERMINED`
+    /// if the node failed during the call.
     pub async fn rename_tables(&self, tables: &[Renaming]) -> Result<()> {
         let request = &v1::RenameTablesRequest { tables: tables.iter().cloned().map(Into::into).collect() };
         self.ask(None, |node, until| async move { node.send_change_of_name(request.clone(), until).await }).await?;

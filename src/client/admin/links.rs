@@ -9,20 +9,18 @@ impl Admin {
     /// Returns the links of the tables that this client may see, by name, each with its newest status. A client that
     /// may read the table `trivet.links` gets all links.
     ///
-    /// Errors: the reason why `trivet.links` is unavailable; `INVALID_REQUEST` from nodes of older releases.
+    /// Errors: the reason why `trivet.links` is unavailable.
     pub async fn links(&self) -> Result<Vec<LinkReport>> {
         self.read(v1::ListLinksRequest {}).await?.links.into_iter().map(LinkReport::try_from).collect()
     }
 
     /// Lists the views that read the tables of a link, unless their checksum is the known one. Runners need that.
-    ///
-    /// Errors: `INVALID_REQUEST` from nodes of older releases.
     #[doc(hidden)]
     pub async fn linked_views(&self, link: &str, known_checksum: Option<u32>) -> Result<v1::ListLinkedViewsResponse> {
         self.read(v1::ListLinkedViewsRequest { link: link.to_owned(), known_checksum }).await
     }
 
-    /// Creates a link. Returns false if an equal link exists, so the call can be repeated. Needs feature level 3, the
+    /// Creates a link. Returns false if an equal link exists, so the call can be repeated. Needs the
     /// right `cluster`, and `read` on the table.
     ///
     /// Errors: `UNKNOWN_TABLE`; `INVALID_REQUEST`, also if no runner permits the link, or if another definition has
@@ -32,14 +30,14 @@ impl Admin {
     }
 
     /// Gives a link another definition, with which it continues at its position. Returns false if that is its definition.
-    /// Needs feature level 4, and the rights of [`Admin::create_link`].
+    /// Needs the rights of [`Admin::create_link`].
     ///
     /// Errors: `UNKNOWN_DOCUMENT` for an unknown link; those of [`Admin::create_link`], also for a field that cannot change.
     pub async fn alter_link(&self, name: &str, link: &Link) -> Result<bool> {
         Ok(self.write(CreateLinkRequest::altering(name, link)).await?.created)
     }
 
-    /// Requests that a link forgets its dead letters. Needs feature level 4, and the right `cluster`.
+    /// Requests that a link forgets its dead letters. Needs the right `cluster`.
     ///
     /// Errors: as for [`Admin::change_link`].
     pub async fn dismiss_dead_letters(&self, name: &str) -> Result<()> {

@@ -1,14 +1,13 @@
 //! The administrative operations on the families and owners of tables.
 
-use trivet_base::catalog::change::LocalityChange;
 use trivet_base::types::{DeclaredLocalities, DeclaredLocality, Error, Result};
 use trivet_wire::proto::v1::{self, Locality};
 
-use crate::admin::{Admin, READ_ATTEMPT_MAX};
+use crate::admin::Admin;
 
 impl Admin {
     /// Sets the path of the field that names the owner of a document, or with `None` removes the owner. The views
-    /// become local shortly afterwards; [`Locality::settled`] shows when. Needs feature level 5.
+    /// become local shortly afterwards; [`Locality::settled`] shows when.
     ///
     /// Errors: `UNKNOWN_TABLE`; `INVALID_REQUEST` for a bad path, for one that neither a view nor a sample of the
     /// documents has, and for anything but a hash table; `RESULT_UNDETERMINED`, after which the call can be repeated.
@@ -20,7 +19,7 @@ impl Admin {
     }
 
     /// Puts a table into the family of the table `beside`, or with `None` takes it out of its family. The shards move
-    /// afterwards. Needs feature level 5, and the right `schema` on both tables.
+    /// afterwards. Needs the right `schema` on both tables.
     ///
     /// Errors: `UNKNOWN_TABLE`; `INVALID_REQUEST` unless both are hash tables with the same replication, or if the
     /// family is full; `RESULT_UNDETERMINED`, after which the call can be repeated.
@@ -34,18 +33,7 @@ impl Admin {
     /// Returns the family, the owner and the local views of a table. For a view, it says whether that view is local.
     /// While a shard is down, [`Locality::shards_answered`] is false.
     pub async fn locality(&self, table: &str) -> Result<Locality> {
-        let request = &v1::DescribeLocalityRequest { name: table.to_owned() };
-        let known = self
-            .ask(Some(READ_ATTEMPT_MAX), |node, until| async move { node.read_if_known(request.clone(), until).await });
-        match known.await? {
-            Some(locality) => Ok(locality),
-            // A cluster with a node of an older release has neither families nor owners.
-            None => self.table(table).await.map(|_| Locality {
-                shards_answered: true,
-                settled: true,
-                ..Locality::default()
-            }),
-        }
+        self.read(v1::DescribeLocalityRequest { name: table.to_owned() }).await
     }
 
     /// Returns the families and owners of all tables, without asking their shards.
@@ -53,16 +41,6 @@ impl Admin {
         let tables = self.read(v1::ListTablesRequest::default()).await?.tables;
         let all = tables.into_iter().map(|table| (table.name, DeclaredLocality::new(table.owner, table.family)));
         Ok(all.filter(|(_, locality)| !locality.is_empty()).collect())
-    }
-
-    /// A node of an older release would ignore these fields and report success. The feature level rules it out.
-    pub(super) async fn check_locality_level(&self, beside: Option<String>, owner: Option<String>) -> Result<()> {
-        let change = LocalityChange { beside, owner, is_copy: false };
-        let cached = self.core.topologies.current().as_ref().map(|map| map.level).unwrap_or_default();
-        if change.check_level(cached).is_ok() {
-            return Ok(());
-        }
-        change.check_level(self.topology().await?.level)
     }
 }
 

@@ -18,7 +18,7 @@ impl Admin {
         self.read(v1::GetMirrorRequest::new(None)).await?.decoded()
     }
 
-    /// Checks that the caller has the rights for a change, and changes nothing. Nodes of version 0.4.0 check nothing.
+    /// Checks that the caller has the rights for a change, and changes nothing.
     ///
     /// Errors: `PERMISSION_DENIED`.
     pub async fn check_mirror_rights(&self, change: &MirrorChange) -> Result<()> {

@@ -41,9 +41,8 @@ impl MirroredSchema {
         self.run(Request::AlterTable(v1::AlterTableRequest { default_ttl_ms, ..change.into() })).await
     }
 
-    /// Copies a family or an owner. `None` keeps a setting, and an empty text removes it. Needs feature level 5.
+    /// Copies a family or an owner. `None` keeps a setting, and an empty text removes it.
     pub async fn copy_locality(&self, table: &str, beside: Option<String>, owner: Option<String>) -> Result<()> {
-        self.admin.check_locality_level(beside.clone(), owner.clone()).await?;
         let name = table.to_owned();
         self.run(Request::AlterTable(v1::AlterTableRequest {
             name,
@@ -73,7 +72,7 @@ impl MirroredSchema {
         self.copy_view(view, None).await
     }
 
-    /// Like [`MirroredSchema::create_view`]. With an edition, which needs feature level 4, the view follows its rules.
+    /// Like [`MirroredSchema::create_view`]. With an edition, the view follows its rules.
     pub async fn copy_view(&self, view: NewView, edition: Option<Edition>) -> Result<()> {
         let step = self.step(Request::CreateView(view.encode()));
         self.admin.send_step(&v1::RunStepRequest { view_edition: edition.map(u32::from), ..step }).await

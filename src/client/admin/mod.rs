@@ -66,12 +66,6 @@ fn default_ttl_ms(ttl: Option<Duration>) -> Result<Option<u64>> {
     }
 }
 
-/// Checks the answer to a dry run that has set a default time to live. A node of an older release ignores that field.
-fn knows_default_ttl(trial: &TableDetails) -> Result<()> {
-    let advice = "the node's release has no default time to live: update all nodes, then run `trivet cluster upgrade`";
-    trial.table.default_ttl_ms.map(drop).ok_or_else(|| Error::invalid(advice))
-}
-
 impl Admin {
     pub(super) fn new(core: Arc<Core>) -> Admin {
         let timeout = core.options.admin_deadline;
@@ -152,8 +146,7 @@ impl Admin {
         self.create_table_with_ttl(table, None).await
     }
 
-    /// Like [`Admin::create_table`], with a default time to live for the puts and new counters that name none. A
-    /// default needs feature level 3.
+    /// Like [`Admin::create_table`], with a default time to live for the puts and new counters that name none.
     pub async fn create_table_with_ttl(&self, table: NewTable, ttl: Option<Duration>) -> Result<TableDetails> {
         self.create_table_from(&v1::CreateTableRequest { default_ttl_ms: default_ttl_ms(ttl)?, ..table.encode() }).await
     }
@@ -161,16 +154,8 @@ impl Admin {
     /// Like [`Admin::create_table`], with all fields of the request, such as `beside` and `owner`.
     /// [`NewTable::encode`] returns a request to start from.
     pub async fn create_table_from(&self, request: &v1::CreateTableRequest) -> Result<TableDetails> {
-        self.check_locality_level(request.beside.clone(), request.owner.clone()).await?;
-        let created = self
-            .ask(None, |node, until| async move {
-                if request.default_ttl_ms.is_some_and(|ttl_ms| ttl_ms > 0) {
-                    let trial = v1::CreateTableRequest { dry_run: true, ..request.clone() };
-                    knows_default_ttl(&node.send_create_table(trial, until).await?)?;
-                }
-                node.send_create_table(request.clone(), until).await
-            })
-            .await?;
+        let created =
+            self.ask(None, |node, until| async move { node.send_create_table(request.clone(), until).await }).await?;
 
         if !request.dry_run {
             self.wait_for_map(&request.name, Presence::Present).await;
@@ -209,7 +194,7 @@ impl Admin {
     }
 
     /// Like [`Admin::alter_table`], and sets the table's default time to live, or with `None` removes it. Stored rows
-    /// keep their expiry. A default needs feature level 3, and a view cannot have one.
+    /// keep their expiry. A view cannot have a default.
     pub async fn alter_table_with_ttl(&self, change: TableChange, ttl: Option<Duration>) -> Result<TableDetails> {
         let default_ttl_ms = Some(default_ttl_ms(ttl)?.unwrap_or(0));
         self.alter_table_from(&v1::AlterTableRequest { default_ttl_ms, ..change.into() }).await
@@ -217,16 +202,8 @@ impl Admin {
 
     /// Like [`Admin::alter_table`], with all fields of the request. They take effect together or not at all.
     pub async fn alter_table_from(&self, request: &v1::AlterTableRequest) -> Result<TableDetails> {
-        self.check_locality_level(request.beside.clone(), request.owner.clone()).await?;
-        let altered = self
-            .ask(None, |node, until| async move {
-                if request.default_ttl_ms.is_some_and(|ttl_ms| ttl_ms > 0) {
-                    let trial = v1::AlterTableRequest { dry_run: true, ..request.clone() };
-                    knows_default_ttl(&node.send_alter_table(trial, until).await?)?;
-                }
-                node.send_alter_table(request.clone(), until).await
-            })
-            .await?;
+        let altered =
+            self.ask(None, |node, until| async move { node.send_alter_table(request.clone(), until).await }).await?;
 
         if !request.dry_run {
             self.wait_for_map(&altered.table.name, Presence::Present).await;
@@ -254,7 +231,7 @@ impl Admin {
     }
 
     /// Says in a sentence how a view differs from a definition in TOML or JSON. The definition's name, its layout and
-    /// `shards` do not count. `None` if they are the same, or if the node is of version 0.4.0 and cannot compare them.
+    /// `shards` do not count. `None` if they are the same.
     pub async fn view_difference(&self, name: &str, definition: &str) -> Result<Option<String>> {
         self.ask(None, |node, until| async move { node.view_difference(name, definition, until).await }).await
     }
@@ -360,7 +337,7 @@ impl Admin {
 
     /// Keeps the history of tables for the backups in one place, beyond the history windows of the tables.
     ///
-    /// Errors: `UNKNOWN_TABLE`; `INVALID_REQUEST` if the feature level of the cluster is too low.
+    /// Errors: `UNKNOWN_TABLE`; `INVALID_REQUEST` if there are too many holds.
     pub async fn hold_history(&self, hold: HistoryHold) -> Result<()> {
         self.write(v1::HoldHistoryRequest::from(hold)).await.map(drop)
     }

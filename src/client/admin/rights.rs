@@ -20,7 +20,7 @@ impl Admin {
     /// Returns the rights of this client.
     #[doc(hidden)]
     pub async fn rights(&self) -> Result<CallerRights> {
-        // Roles need TLS. A node without it may also be too old for the call.
+        // Roles need TLS.
         if self.core.options.tls.is_none() {
             return Ok(CallerRights::default());
         }

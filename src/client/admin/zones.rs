@@ -12,7 +12,7 @@ impl Admin {
     }
 
     /// Begins or ends an evacuation, or sets the preferred zone. The leaderships move afterwards, as [`Admin::zones`]
-    /// shows. Needs feature level 3 and the right `cluster`. The call can be repeated.
+    /// shows. Needs the right `cluster`. The call can be repeated.
     ///
     /// Errors: `UNKNOWN_NODE`; `INVALID_REQUEST` for an unknown zone, or if a shard would have no live voter in
     /// service; `RESULT_UNDETERMINED` if the node failed during the call.

@@ -107,7 +107,7 @@ impl Table {
         let past = table.at(ReadLevel::AsOf(to));
         // Each shard trims its own history. So all of them are asked before the first one is changed.
         past.count(bounds.clone()).await?;
-        let limits = admin.limits().await?.unwrap_or_default();
+        let limits = admin.limits().await?;
 
         let layout = Layout::of(&descriptor);
         let end = layout.table_range().1;

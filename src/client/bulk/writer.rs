@@ -8,7 +8,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use tokio::sync::OnceCell;
 use trivet_base::runtime::Clock;
-use trivet_base::types::{Level, Result, ShardId};
+use trivet_base::types::{Result, ShardId};
 
 use crate::{Client, Table};
 
@@ -85,11 +85,6 @@ impl RowWriter {
 
     /// The smallest difference of the clocks that explains the version of a snapshot.
     async fn measure_clock(&self) -> i64 {
-        // Below this level, a node may run 0.3.0, whose snapshots have the time of the last write.
-        if self.client.level() < Level::TRANSACTIONS {
-            return 0;
-        }
-
         let sent_ms = self.clock.wall_ms();
         // A snapshot needs all shards, but the rows may not. Without one, the versions of the writes show the difference.
         let Ok(present) = self.client.snapshot(&[self.table.name()]).await else { return 0 };

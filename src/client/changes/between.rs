@@ -22,7 +22,7 @@ pub struct ChangesBetween {
 }
 
 impl Table {
-    /// Reads all changes with a version after `after`, up to and including `until`. Needs feature level 3.
+    /// Reads all changes with a version after `after`, up to and including `until`.
     pub fn changes_between(&self, after: Timestamp, until: Timestamp) -> ChangesBetween {
         let request =
             ChangesRequest { after: Some(after), until: Some(until), wait: WAIT, ..ChangesRequest::default() };
@@ -53,7 +53,7 @@ impl ChangesBetween {
             let Response::Changes(page) = table.execute(&request, Anchor::Changes(&self.request)).await? else {
                 return Err(Error::internal("unexpected response: it contains no page of changes"));
             };
-            let mut page = page.body;
+            let page = page.body;
             self.is_complete = page.complete_until() >= self.request.until;
 
             // An empty page is progress too, if its cursor has moved.
@@ -66,8 +66,6 @@ impl ChangesBetween {
             self.request.cursor = Some(page.cursor);
             self.request.after = None;
 
-            // A node of an older release ignores the bound.
-            page.changes.retain(|change| Some(change.timestamp) <= self.request.until);
             if !page.changes.is_empty() {
                 return Ok(Some(page.changes));
             }

@@ -10,7 +10,7 @@ use trivet_wire::{Credentials, REVISION_HEADER};
 
 use super::Connection;
 use super::transport::{ConnectFailure, open};
-use super::unary::{CallKind, into_result, is_unimplemented, outdated_node, with_timeout};
+use super::unary::{CallKind, into_result, with_timeout};
 
 impl Connection {
     /// Sends a request to this node once, without a retry.
@@ -22,26 +22,6 @@ impl Connection {
     ) -> Result<R::Response> {
         let (channel, timeout) = self.channel(deadline).await?;
         into_result(call_method(channel, with_timeout(request, timeout)).await, kind)
-    }
-
-    /// Sends a read. `None` if the node's build does not know its method.
-    pub(crate) async fn read_if_known<R: AdminRequest>(
-        &self,
-        request: R,
-        deadline: Instant,
-    ) -> Result<Option<R::Response>> {
-        let (channel, timeout) = self.channel(deadline).await?;
-        let reply = call_method(channel, with_timeout(request, timeout)).await;
-        if is_unimplemented(&reply) { Ok(None) } else { into_result(reply, CallKind::Read).map(Some) }
-    }
-
-    /// Sends a read that older builds do not know. Their refusal makes the client ask another node.
-    pub(crate) async fn read_from_newer_build<R: AdminRequest>(
-        &self,
-        request: R,
-        deadline: Instant,
-    ) -> Result<R::Response> {
-        self.read_if_known(request, deadline).await?.ok_or_else(outdated_node)
     }
 
     /// Sends a request that may take a name from a table. The request states the node's revision of the catalog. So

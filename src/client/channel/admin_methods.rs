@@ -5,8 +5,8 @@ use trivet_base::types::{Error, NodeId, Result, RuleSet, ShardId};
 use trivet_wire::access::{AccessChange, AccessList, CallersResponse, IssuedToken, WhoAmIResponse};
 use trivet_wire::admin::{
     BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, ProbeReport,
-    RulesChange, RulesReport, ShardDetails, SlowCalls, SlowEntry, SlowFilter, SlowReport, SplitPoint, SplitReport,
-    TableChange, TableDetails, TableLoads, Topology, ViewDetails, ViewVerification,
+    RulesChange, RulesReport, ShardDetails, SlowCalls, SlowFilter, SlowReport, SplitPoint, SplitReport, TableChange,
+    TableDetails, TableLoads, Topology, ViewDetails, ViewVerification,
 };
 use trivet_wire::proto::v1;
 
@@ -32,36 +32,28 @@ impl Connection {
     pub async fn slow_calls(&self, last: std::time::Duration, limit: u32, deadline: Instant) -> Result<SlowCalls> {
         let last_ms = u64::try_from(last.as_millis()).unwrap_or(u64::MAX);
         let request = v1::SlowCallsRequest { last_ms, limit, ..Default::default() };
-        self.read_from_newer_build(request, deadline).await.map(Into::into)
+        self.send(request, CallKind::Read, deadline).await.map(Into::into)
     }
 
     /// Returns the slow calls that match a filter: see [`Admin::slow_report`](crate::Admin::slow_report).
     pub async fn slow_report(&self, filter: &SlowFilter, deadline: Instant) -> Result<SlowReport> {
         let request = v1::SlowCallsRequest::from(filter.clone());
-        let response = self.read_from_newer_build(request, deadline).await?;
-        if response.matching.is_some() {
-            return Ok(response.into());
-        }
-
-        // A node of release 0.3.0 neither filters nor groups.
-        let SlowCalls { calls, missing } = self.slow_calls(filter.last, 0, deadline).await?;
-        let entries = calls.into_iter().map(|call| SlowEntry::new(call, Default::default()));
-        Ok(SlowReport::of(entries.collect(), missing, filter))
+        self.send(request, CallKind::Read, deadline).await.map(Into::into)
     }
 
     /// Returns the capacity of the cluster.
     pub async fn capacity(&self, deadline: Instant) -> Result<v1::CapacityResponse> {
-        self.read_from_newer_build(v1::CapacityRequest {}, deadline).await
+        self.send(v1::CapacityRequest {}, CallKind::Read, deadline).await
     }
 
     /// Returns the load of every table and view.
     pub async fn table_loads(&self, deadline: Instant) -> Result<TableLoads> {
-        self.read_from_newer_build(v1::TableLoadsRequest {}, deadline).await.map(Into::into)
+        self.send(v1::TableLoadsRequest {}, CallKind::Read, deadline).await.map(Into::into)
     }
 
     /// Sends canaries to a page of Raft groups, from `first` on.
     pub async fn probe(&self, first: ShardId, deadline: Instant) -> Result<ProbeReport> {
-        self.read_from_newer_build(v1::ProbeRequest { first_group: first.0 }, deadline).await.map(Into::into)
+        self.send(v1::ProbeRequest { first_group: first.0 }, CallKind::Read, deadline).await.map(Into::into)
     }
 
     /// Returns a shard as its leader sees it.

@@ -280,9 +280,7 @@ impl Connection {
 
             let needed = match waiting.await? {
                 v1::Answer { answer: Some(NeededBytes(needed)), .. } if allowed.is_some() => needed,
-                answer => {
-                    return wire::decode_answer(answer, write).map_err(|error| wire::explain_old_node(error, request));
-                }
+                answer => return wire::decode_answer(answer, write),
             };
             read_allowance::hold(needed as usize).await;
         }

@@ -73,8 +73,7 @@ impl SendQueue {
         self.bytes
     }
 
-    /// Stores the window that the node has sent, and counts its answers. A node of an older release sends a window of
-    /// 0.
+    /// Stores the window that the node has sent, and counts its answers. A window of 0 sets no limit of its own.
     pub(super) fn note_answers(&mut self, window: u32, answers: usize) {
         self.window = if window == 0 { SENT_MAX } else { window as usize };
         self.admission.complete(u32::try_from(answers).unwrap_or(u32::MAX));

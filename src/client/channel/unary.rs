@@ -5,7 +5,7 @@ use std::error::Error as _;
 use tonic::{ConnectError, Request as Message, Response as Reply, Status};
 use trivet_base::runtime::Instant;
 use trivet_base::types::{
-    Allowance, Check, Class, Error, Reason, Request, Response, Result, Timestamp, TraceParent, percent_encoded,
+    Allowance, Check, Class, Error, Request, Response, Result, Timestamp, TraceParent, percent_encoded,
 };
 use trivet_wire::proto::v1::{self, call::Call, kv_client::KvClient};
 use trivet_wire::unary::call_method;
@@ -60,7 +60,7 @@ impl Connection {
             }
             Some(Call::Write(message)) => {
                 let reply = kv.batch(self.with_seen(data_message(message, timeout, origin)?)).await;
-                into_result(reply, kind).map_err(|error| trivet_wire::explain_old_node(error, request))?.try_into()
+                into_result(reply, kind)?.try_into()
             }
             Some(Call::Transact(message)) => {
                 into_result(kv.transact(self.with_seen(data_message(message, timeout, origin)?)).await, kind)?
@@ -100,27 +100,18 @@ impl Connection {
         message
     }
 
-    /// Has the node choose a snapshot of these tables. `None` if the node's build does not know this call.
-    pub(crate) async fn snapshot(
-        &self,
-        tables: &[String],
-        beyond_cut: bool,
-        deadline: Instant,
-    ) -> Result<Option<Timestamp>> {
+    /// Has the node choose a snapshot of these tables.
+    pub(crate) async fn snapshot(&self, tables: &[String], beyond_cut: bool, deadline: Instant) -> Result<Timestamp> {
         let (channel, timeout) = self.channel(deadline).await?;
         let message = with_timeout(v1::SnapshotRequest { tables: tables.to_vec(), beyond_cut }, timeout);
-        match KvClient::new(channel).snapshot(message).await {
-            Err(status) if status.code() == tonic::Code::Unimplemented => Ok(None),
-            reply => Ok(Some(Timestamp(into_result(reply, CallKind::Read)?.version))),
-        }
+        Ok(Timestamp(into_result(KvClient::new(channel).snapshot(message).await, CallKind::Read)?.version))
     }
 
     /// Asks whether the user of `origin` may do an action now. A repeat may count twice, but never allows too much.
     pub(crate) async fn check(&self, origin: &CallOrigin, check: Check, deadline: Instant) -> Result<Allowance> {
         let (channel, timeout) = self.channel(deadline).await?;
         let message = data_message(v1::CheckRequest::from(check), timeout, origin)?;
-        let reply = call_method(channel, message).await;
-        if is_unimplemented(&reply) { Err(outdated_node()) } else { into_result(reply, CallKind::Read).map(Into::into) }
+        into_result(call_method(channel, message).await, CallKind::Read).map(Into::into)
     }
 
     /// Makes a call of any service that may change something.
@@ -172,15 +163,6 @@ pub(super) fn into_result<T>(reply: Result<Reply<T>, Status>, kind: CallKind) ->
         // Without a connection, nothing was sent.
         error_of_status(&status, kind == CallKind::Write && !never_connected(&status))
     })
-}
-
-pub(super) fn is_unimplemented<T>(reply: &Result<T, Status>) -> bool {
-    reply.as_ref().is_err_and(|status| status.code() == tonic::Code::Unimplemented)
-}
-
-/// The error for a method that the node lacks. Its reason makes the client ask another node.
-pub(super) fn outdated_node() -> Error {
-    Error::new(Reason::NotReady, "the node's build does not know this call: upgrade the node")
 }
 
 fn never_connected(status: &Status) -> bool {

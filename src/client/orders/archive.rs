@@ -6,11 +6,8 @@
 //!    orders          {ORDER ID}/archived   the fence
 //! ```
 //!
-//! Below [`Level::TRANSACTIONS`], these are two writes, as in clients up to 0.5.0. Both have conditions, so if such a run
-//! is interrupted at any point, the next run finishes its work.
-//!
-//! - *A live order takes precedence over its copy*: readers look in `orders` first. Both exist if a crash prevents the
-//!   second write, or if a refund is requested between the two writes. Readers then ignore the copy.
+//! - *A live order takes precedence over its copy*: readers look in `orders` first, and ignore the copy. Stored data can
+//!   have both, for example after a restore of `orders` alone.
 //! - *A copy records the version of the order.* A run never replaces a copy by an older version, and it deletes an
 //!   order only after copying the current version. So even if runs overlap, the archive keeps the content that the
 //!   order had when it was deleted.
@@ -27,7 +24,7 @@ use futures::stream::{self, StreamExt, TryStreamExt};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use trivet_base::types::{
-    Action, Answer, Condition, Error, Level, Operation, Outcome, Reason, Result, Row, ScanRequest, Test, Timestamp,
+    Action, Answer, Condition, Error, Operation, Outcome, Reason, Result, Row, ScanRequest, Test, Timestamp,
     Transaction, Write,
 };
 
@@ -104,7 +101,6 @@ enum ArchiveOutcome {
 enum CopyOutcome {
     /// The copy is written, and the same transaction has removed the order.
     Moved,
-    Written,
     /// Another run has copied this version.
     Present,
     /// The archive or the order has a later version.
@@ -225,36 +221,29 @@ impl Orders {
         }
 
         let copy = ArchivedCopy { order: document, version: row.timestamp.to_string(), archived_ms: now_ms };
-        let resumed = match self.copy(&row.key, &order, &copy, row.timestamp).await? {
+        match self.copy(&row.key, &order, &copy, row.timestamp).await? {
             CopyOutcome::Moved => return Ok(ArchiveOutcome::Moved { order_id: order.order_id, resumed: false }),
-            CopyOutcome::Written => false,
-            CopyOutcome::Present => true,
+            CopyOutcome::Present => {}
             CopyOutcome::Outdated => return Ok(ArchiveOutcome::Changed),
             CopyOutcome::IdTaken => return Ok(ArchiveOutcome::Unreadable),
-        };
+        }
 
-        // The copy has come first. After a crash before this write, the order is in both tables, never in neither.
+        // The archive has this version already, so only the removal is missing.
         match self.table(ORDERS).batch(removal(&row.key, &order, row.timestamp)).await?.body.applied {
-            true => Ok(ArchiveOutcome::Moved { order_id: order.order_id, resumed }),
+            true => Ok(ArchiveOutcome::Moved { order_id: order.order_id, resumed: true }),
             false => Ok(ArchiveOutcome::Changed),
         }
     }
 
-    /// Makes sure that the archive has a copy of this version. If the cluster has transactions, the write of the copy
-    /// also removes the order.
+    /// Copies this version of an order and removes the order, unless the archive has that copy already.
     async fn copy(&self, key: &Bytes, order: &Order, copy: &ArchivedCopy, version: Timestamp) -> Result<CopyOutcome> {
         let value = document::encode(copy)?;
-        let is_atomic = self.client.level() >= Level::TRANSACTIONS;
         let mut expected = Test::Absent;
         for _ in 0..COPIES_MAX {
-            let written = if is_atomic {
-                self.commit(moving(key, expected, value.clone(), removal(key, order, version)), &[]).await?
-            } else {
-                self.table(ORDERS_ARCHIVE).compare_and_swap(key.clone(), expected, Some(value.clone())).await?
-            };
+            let written = self.commit(moving(key, expected, value.clone(), removal(key, order, version)), &[]).await?;
             let Outcome { applied, observed, .. } = written.body;
             if applied {
-                return Ok(if is_atomic { CopyOutcome::Moved } else { CopyOutcome::Written });
+                return Ok(CopyOutcome::Moved);
             }
             if observed.as_ref().is_some_and(|observed| observed.condition != COPY_CONDITION) {
                 return Ok(CopyOutcome::Outdated);

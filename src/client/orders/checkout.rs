@@ -16,7 +16,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet_base::types::{Action, Answer, Error, Failed, Level, Operation, ReadLevel, Reason, Result, Versioned};
+use trivet_base::types::{Action, Answer, Error, Failed, Operation, ReadLevel, Reason, Result, Versioned};
 
 use super::create::{self, CLAIM_CONDITION, CheckoutTerms, Created, RESERVATION_CONDITION, Reservation};
 use super::document::{self, NewOrder};
@@ -128,15 +128,10 @@ impl Orders {
     /// Errors: those of [`Orders::create`]; `KEY_TAKEN` also if the business key has an order without a checkout or with
     /// another debit; `NOT_AN_INTEGER` if a stock or the balance is no integer.
     pub async fn checkout(&self, checkout: &Checkout) -> Result<Answer<CheckedOut>> {
-        self.check_submission(&checkout.order, &checkout.fields).await?;
+        self.check_submission(&checkout.order, &checkout.fields)?;
         checkout.check()?;
         let orders = self.critical(&checkout.order.submission.user_id);
         orders.check_out(checkout).await.map_err(checkout_hint)
-    }
-
-    /// Whether the cluster has the feature level that checkouts need.
-    pub fn can_check_out(&self) -> bool {
-        self.client.level() >= Level::TRANSACTIONS
     }
 
     async fn check_out(&self, checkout: &Checkout) -> Result<Answer<CheckedOut>> {

@@ -1,8 +1,7 @@
 //! Submits an order, which is three rows. One transaction writes them if none of them exists.
 //!
-//! Otherwise, and below [`Level::TRANSACTIONS`], a submission makes three conditional writes, as clients of 0.3.0 do.
-//! Each write only succeeds if its row does not exist. So if a submission stops after any of them, a repeat can finish
-//! it. To these clients, the transaction looks like three writes with nothing in between.
+//! Otherwise, and under a small limit on writes, a submission makes three conditional writes. Each write only succeeds
+//! if its row does not exist. So if a submission stops after any of them, a repeat can finish it.
 //!
 //! ```text
 //! 1  order_keys  request/REQUEST  if absent   the submission                          kept for a week
@@ -40,8 +39,8 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use trivet_base::runtime::random_u64;
 use trivet_base::types::{
-    Action, Answer, Condition, Error, Level, Operation, Outcome, Read, ReadLevel, Reason, Request, RequestId, Result,
-    Test, Transaction, Versioned, Write,
+    Action, Answer, Condition, Error, Operation, Outcome, Read, ReadLevel, Reason, Request, RequestId, Result, Test,
+    Transaction, Versioned, Write,
 };
 
 use super::document::{self, NewOrder, Order, Step, Submission};
@@ -214,15 +213,14 @@ impl Orders {
 
     /// Like [`Orders::create`], for an order with own fields. They are part of its content.
     pub async fn create_with(&self, new: &NewOrder, fields: &OwnFields) -> Result<Answer<Created>> {
-        self.check_submission(new, fields).await?;
+        self.check_submission(new, fields)?;
         self.submit(new, fields).await
     }
 
     /// Like [`Orders::create_with`], for a credit note: the shop owes the amount of the submission to the user, and the
     /// items are those that came back. The order has this amount as its [`Order::credit`].
     pub async fn create_credit_note(&self, new: &NewOrder, fields: &OwnFields) -> Result<Answer<Created>> {
-        self.check_submission(new, fields).await?;
-        self.require_order_changes("credit notes").await?;
+        self.check_submission(new, fields)?;
 
         let mut new = new.clone();
         let mut fields = fields.clone();
@@ -230,17 +228,10 @@ impl Orders {
         self.submit(&new, &fields).await
     }
 
-    /// Rejects a submission that is invalid, or that not all nodes would understand.
-    pub(super) async fn check_submission(&self, new: &NewOrder, fields: &OwnFields) -> Result<()> {
+    /// Rejects an invalid submission.
+    pub(super) fn check_submission(&self, new: &NewOrder, fields: &OwnFields) -> Result<()> {
         new.check(self.clock.wall_ms())?;
-        fields.check(new.submission.items.len())?;
-        if fields.has_items() {
-            self.require_order_changes("own fields of items").await?;
-        }
-        if fields.has_merchant_fields() {
-            self.require_merchant_orders("currencies and items without stock").await?;
-        }
-        Ok(())
+        fields.check(new.submission.items.len())
     }
 
     async fn submit(&self, new: &NewOrder, fields: &OwnFields) -> Result<Answer<Created>> {
@@ -258,7 +249,7 @@ impl Orders {
     }
 
     /// Makes the three conditional writes. `request` identifies the last one.
-    async fn create_row_by_row(
+    pub(super) async fn create_row_by_row(
         &self,
         new: &NewOrder,
         reservation: Reservation,
@@ -293,7 +284,7 @@ impl Orders {
     async fn create_at_once(&self, reservation: &mut Reservation) -> Result<Option<Answer<Created>>> {
         // A small limit on writes may never admit the whole transaction, but it admits the writes one by one.
         let key = keys::reservation(&reservation.submission.business_key);
-        if self.client.level() < Level::TRANSACTIONS || only_writes_are_limited(&self.table(ORDER_KEYS), &key) {
+        if only_writes_are_limited(&self.table(ORDER_KEYS), &key) {
             return Ok(None);
         }
 

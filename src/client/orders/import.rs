@@ -17,7 +17,6 @@ use trivet_base::types::{Error, ReadLevel, Reason, RequestId, Result, Test, Vers
 
 use super::create::Reservation;
 use super::document::{self, NewOrder, Order, Submission};
-use super::own_fields::CURRENCY_FIELD;
 use super::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE};
 use super::{Amount, Orders, archive, flaws, keys, setup_hint};
 
@@ -117,9 +116,6 @@ impl Orders {
     #[doc(hidden)]
     pub async fn import_checked(&self, orders: &[CheckedImport]) -> Result<Vec<ImportOutcome>> {
         check_count(orders.len())?;
-        if orders.iter().any(|checked| checked.order.fields.get(CURRENCY_FIELD).is_some()) {
-            self.require_merchant_orders("currencies").await?;
-        }
 
         // The request ids contain the time before step 1, so shards reject a write that could outlive a fence.
         let client = random_u64();

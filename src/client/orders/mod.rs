@@ -105,7 +105,7 @@ pub use update::{Update, UpdateJob};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use trivet_base::runtime::{Clock, Instant};
-use trivet_base::types::{Action, Answer, Class, Error, Kind, Level, Outcome, ReadLevel, Reason, Result, Transaction};
+use trivet_base::types::{Action, Answer, Class, Error, Kind, Outcome, ReadLevel, Reason, Result, Transaction};
 
 use self::recent_sales::RecentSales;
 use crate::origin::CallOrigin;
@@ -157,9 +157,6 @@ impl Orders {
 
     /// Creates the tables and views that orders need: see [`schema::set_up`].
     pub async fn set_up(&self, options: &schema::SetUp) -> Result<Vec<(&'static str, schema::Made)>> {
-        if options.index {
-            self.require_merchant_orders("the views of the index").await?;
-        }
         schema::set_up(&self.client, options).await
     }
 
@@ -202,25 +199,6 @@ impl Orders {
     /// refuses together. A class or user that the caller has set takes precedence.
     fn critical(&self, user: &str) -> Orders {
         Orders { client: self.client.with_defaults(Class::Critical, user), max_source_age: None, ..self.clone() }
-    }
-
-    /// Checks that the cluster has [`Level::ORDER_CHANGES`], which `feature` needs.
-    async fn require_order_changes(&self, feature: &str) -> Result<()> {
-        self.require_level(Level::ORDER_CHANGES, feature).await
-    }
-
-    /// Checks that the cluster has [`Level::MERCHANT_ORDERS`], which `feature` needs.
-    async fn require_merchant_orders(&self, feature: &str) -> Result<()> {
-        self.require_level(Level::MERCHANT_ORDERS, feature).await
-    }
-
-    async fn require_level(&self, level: Level, feature: &str) -> Result<()> {
-        if self.client.level() < level {
-            // The cluster may have been upgraded since the client got its map.
-            let topologies = &self.client.core.topologies;
-            Box::pin(topologies.newer(topologies.ended(), self.deadline())).await;
-        }
-        self.client.level().require(level, feature)
     }
 
     /// The deadline of an operation that begins now.

@@ -169,11 +169,6 @@ impl OwnFields {
         });
     }
 
-    /// Whether the order names a currency, or has an item without stock.
-    pub(super) fn has_merchant_fields(&self) -> bool {
-        self.get(CURRENCY_FIELD).is_some() || self.items.keys().any(|&index| !self.has_stock(index))
-    }
-
     /// Rejects a currency in another form than that of ISO 4217. Otherwise `eur` and `EUR` would have two totals.
     pub(super) fn check_currency(&self) -> Result<()> {
         match self.get(CURRENCY_FIELD).is_none_or(is_currency) {

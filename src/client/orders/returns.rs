@@ -6,8 +6,7 @@
 //! - A payment deletes it in the batch that changes the status.
 //! - A cancellation deletes it in the transaction that changes the status and returns the stock. The transaction
 //!   requires that the row is unchanged, so it takes effect once.
-//! - A client of 0.3.0 changes only the status. The order's timeout later finds the row, and finishes that step. This is
-//!   why each checkout has a timeout, and why the list is not in the order's document: such a client would drop it.
+//! - Stored data can have the row beside a paid or cancelled order. The order's timeout then finishes that step.
 //!
 //! `cancelled` is final and only follows `awaiting_payment`. So only a named step returns the stock of a paid order (`stock`).
 
@@ -98,7 +97,7 @@ pub(super) fn returning(transaction: Transaction, order_id: &str, row: &Versione
 pub enum Expired {
     /// The order was unpaid. It is now cancelled, and its stock and debit are returned.
     Cancelled,
-    /// A client of 0.3.0 had cancelled the order. Its stock and debit are now returned.
+    /// The order was cancelled, but still had its stock and debit. They are now returned.
     Returned,
     /// The order was paid, has already returned its stock, or no longer expires; or its timeout waits for an operator.
     Unchanged,
@@ -127,7 +126,6 @@ impl Orders {
         if !on {
             return self.table(ORDERS).delete(keys::EXPIRY).await.map(drop).map_err(checkout_hint);
         }
-        self.require_order_changes("timeouts on the nodes").await?;
         if self.expires_on_nodes().await? {
             return Ok(());
         }
@@ -178,7 +176,7 @@ impl Orders {
         self.end_time_to_pay(order_id, &row).await.map(Some)
     }
 
-    /// Cancels an unpaid order, or removes the row `taken` that a client of 0.3.0 has left.
+    /// Cancels an unpaid order, or removes a row `taken` that has outlived the status `awaiting_payment`.
     async fn end_time_to_pay(&self, order_id: &str, row: &Versioned) -> Result<Expired> {
         let mut found = self.get(order_id, ReadLevel::Linearizable).await?.body;
         let mut attempts = 0;
@@ -212,8 +210,8 @@ impl Orders {
         Ok(if outcome.applied { Expired::Returned } else { Expired::Unchanged })
     }
 
-    /// Whether no step has ended the timeout of an unpaid order. An order records nothing if a client of 0.5.0 has made that
-    /// step, or if the step got its effect later.
+    /// Whether no step has ended the timeout of an unpaid order. An order records nothing if the step got its effect
+    /// later.
     async fn can_expire(&self, order: &Order) -> Result<bool> {
         if order.stock().is_some() {
             return Ok(false);

@@ -5,7 +5,7 @@
 //! settings of the shop, and lists of what checkouts have taken (see `returns`). Their keys begin with a brace.
 
 use trivet_base::access::{Keys, Need, Right};
-use trivet_base::types::{Error, Level, Partitioning, Reason, Result, SHARDS_MAX, TableDescriptor};
+use trivet_base::types::{Error, Partitioning, Reason, Result, SHARDS_MAX, TableDescriptor};
 use trivet_wire::admin::{NewTable, NewView};
 use trivet_wire::proto::v1::CreateTableRequest;
 
@@ -199,15 +199,11 @@ impl Made {
 }
 
 /// Creates the missing tables and views, and leaves existing ones unchanged. After an interruption, call it again.
-/// It checks all names and rights before it creates anything. From feature level 5 on, a new table [`ORDERS`] gets
-/// the owner `user_id`.
+/// It checks all names and rights before it creates anything. A new table [`ORDERS`] gets the owner `user_id`.
 ///
 /// Errors: `TABLE_EXISTS` if one of the names belongs to a table of another kind or to a view that does not fit (see
 /// [`check_views`]), and the errors of creating a table or view.
 pub async fn set_up(client: &Client, options: &SetUp) -> Result<Vec<(&'static str, Made)>> {
-    if options.index {
-        client.level().require(Level::MERCHANT_ORDERS, "the views of the index")?;
-    }
     check_views(&client.admin(), &options.names()).await?;
 
     let planned = create_all(client, &SetUp { dry_run: true, ..options.clone() }).await?;
@@ -265,9 +261,7 @@ async fn table(client: &Client, name: &'static str, options: &SetUp) -> Result<M
         return Ok(made);
     }
 
-    // The client's own map may not show yet that the level was raised.
-    let has_owner = name == ORDERS && admin.topology().await?.level >= Level::OWNERS;
-    let owner = has_owner.then(|| ORDERS_OWNER.to_owned());
+    let owner = (name == ORDERS).then(|| ORDERS_OWNER.to_owned());
     made(admin.create_table_from(&CreateTableRequest { owner, ..NewTable::hash(name, options.shards).encode() }).await)
 }
 

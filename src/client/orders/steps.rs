@@ -1,11 +1,11 @@
 //! A shop's named steps, such as `packed` within `paid`, and the transitions that it allows between them.
 //!
 //! The *place* of an order is its named step, or else its status. Each rule lists the places that its step can follow.
-//! Rules add no status, so released clients understand every order.
+//! Rules add no status.
 //!
-//! The rules are a row of the table `orders`. So they share its rights, its backups and its mirror. Clients of 0.5.0 refuse
-//! that row if a rule has an effect or skips a status. So it has only the part that they understand, and a second row has
-//! the whole. That row no longer counts once such a client has set other rules.
+//! The rules are a row of the table `orders`. So they share its rights, its backups and its mirror. Version 0.6.0 splits
+//! them: the first row has only their plain part, and a second row has the whole. That row counts only while the first
+//! one matches it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -92,8 +92,8 @@ impl Steps {
         self
     }
 
-    /// The part of the rules that clients of 0.5.0 understand.
-    fn released_part(&self) -> Steps {
+    /// The rules without effects and without skipped statuses.
+    fn plain_part(&self) -> Steps {
         let mut part = self.clone();
         for (name, rule) in &mut part.0 {
             let skips = |place: &str| {
@@ -247,7 +247,7 @@ impl Orders {
 
         let part = decoded(keys::STEPS, part)?;
         let whole = decoded(keys::WHOLE_STEPS, whole.body)?;
-        Ok(Answer { header, body: if whole.released_part() == part { whole } else { part } })
+        Ok(Answer { header, body: if whole.plain_part() == part { whole } else { part } })
     }
 
     /// Replaces the shop's named steps, and returns them. They hold for all later calls. Only if the shop had none, other
@@ -256,19 +256,12 @@ impl Orders {
     /// Errors: `INVALID_REQUEST`.
     pub async fn set_steps(&self, steps: &Steps) -> Result<Answer<Steps>> {
         steps.check()?;
-        self.require_order_changes("named steps").await?;
-
-        let put = |steps: &Steps| document::encode(steps).map(|value| Action::Put { value, ttl_ms: None });
-        let part = steps.released_part();
-        let mut whole = Action::Delete;
-        if part != *steps {
-            self.require_merchant_orders("steps that end a timeout, return stock or skip a status").await?;
-            whole = put(steps)?;
-        }
-
         let operations = vec![
-            Operation { key: keys::STEPS.into(), action: put(&part)? },
-            Operation { key: keys::WHOLE_STEPS.into(), action: whole },
+            Operation {
+                key: keys::STEPS.into(),
+                action: Action::Put { value: document::encode(steps)?, ttl_ms: None },
+            },
+            Operation { key: keys::WHOLE_STEPS.into(), action: Action::Delete },
         ];
         let written = self.table(ORDERS).batch(Write { operations, ..Write::default() }).await.map_err(setup_hint)?;
         *self.without_steps_until.lock() = None;

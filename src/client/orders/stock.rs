@@ -1,9 +1,9 @@
 //! Decides what a change of an order does with the stock of its checkout.
 //!
-//! While an order is unpaid, the row `taken` decides (see `returns`). So a released client that cancels the order also
-//! returns its stock. A named step can end the timeout, or return the pieces after the payment. The order records that
-//! itself. The write that records a return also changes the stock, and requires that the order is unchanged. So it takes
-//! effect once. The reservation of the business key then says what the checkout has taken.
+//! While an order is unpaid, the row `taken` decides (see `returns`). A named step can end the timeout, or return the
+//! pieces after the payment. The order records that itself. The write that records a return also changes the stock, and
+//! requires that the order is unchanged. So it takes effect once. The reservation of the business key then says what the
+//! checkout has taken.
 
 use serde::{Deserialize, Serialize};
 use trivet_base::types::{Action, ReadLevel, Result, Transaction};
@@ -12,7 +12,7 @@ use super::create::Reservation;
 use super::document::{self, Order};
 use super::own_fields::STOCK_FIELD;
 use super::returns::{self, TakenStock};
-use super::schema::{ORDER_KEYS, ORDERS, TIMEOUTS};
+use super::schema::{ORDER_KEYS, ORDERS};
 use super::steps::StepRule;
 use super::{Orders, Status, keys};
 
@@ -103,15 +103,6 @@ impl Orders {
                 }
                 Ok(transaction)
             }
-        }
-    }
-
-    /// Cancels the timeout of an order that no longer expires, because a worker of 0.5.0 would still run it. Later
-    /// workers check the order, so a failure leaves the order as it is.
-    pub(super) async fn cancel_timeout(&self, order_id: &str) {
-        let cancelled = async { self.queue(TIMEOUTS)?.existing().cancel(order_id).await };
-        if let Err(error) = cancelled.await {
-            tracing::debug!(%error, "the timeout of an order that no longer expires was not cancelled");
         }
     }
 

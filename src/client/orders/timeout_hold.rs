@@ -20,7 +20,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::try_join_all;
 use futures::{StreamExt, TryStreamExt, stream};
-use trivet_base::types::{Kind, Reason, Result, ScanBounds, Timestamp};
+use trivet_base::types::{Reason, Result, ScanBounds, Timestamp};
 
 use super::checkout::timeout_job;
 use super::schema::{ORDERS, TIMEOUTS, TIMEOUTS_TABLE};
@@ -91,12 +91,8 @@ impl<'a> TimeoutHold<'a> {
             return Ok(());
         }
 
-        match self.orders.client.admin().mirror_schema(None).await {
-            Ok(schema) => self.hold_after_recovery(schema.recovered_ms).await?,
-            // The node does not know the call.
-            Err(error) if error.kind() == Kind::Invalid => {}
-            Err(error) => return Err(error),
-        }
+        let schema = self.orders.client.admin().mirror_schema(None).await?;
+        self.hold_after_recovery(schema.recovered_ms).await?;
         *self.orders.without_recovery_until.lock() = Some(now + RECOVERY_CHECK_KEPT);
         Ok(())
     }

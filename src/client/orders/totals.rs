@@ -14,7 +14,7 @@ use futures::{StreamExt, TryStreamExt, stream};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use trivet_base::types::{
-    Answer, Comparison, Error, FieldTest, Header, Level, ReadLevel, Reason, Result, ScanBounds, ScanRequest, Token,
+    Answer, Comparison, Error, FieldTest, Header, ReadLevel, Reason, Result, ScanBounds, ScanRequest, Token,
 };
 
 use super::keys::{self, ID_BYTES_MAX};
@@ -208,7 +208,7 @@ impl Orders {
             ReadLevel::Any | ReadLevel::MaxAge(_) => ReadLevel::AtLeast(Token { timestamp: header.as_of }),
             exact => exact,
         };
-        let has_currency = match stats.orders == 0 || self.client.level() < Level::MERCHANT_ORDERS {
+        let has_currency = match stats.orders == 0 {
             true => Some(false),
             false => Box::pin(self.names_a_currency(user_id, level)).await?,
         };
@@ -293,12 +293,10 @@ impl Orders {
         let archived = self.add_rows(ARCHIVE_BY_USER, user_id, ReadLevel::Linearizable, &mut orders).await;
         let archived = archived.map_err(|error| super::with_advice(error, "`trivet order setup --archived-stats`"))?;
 
-        if self.client.level() >= Level::MERCHANT_ORDERS {
-            match Box::pin(self.add_archived_currencies(&mut orders)).await {
-                // The caller may read only the views.
-                Err(error) if error.reason == Reason::PermissionDenied => {}
-                added => added?,
-            }
+        match Box::pin(self.add_archived_currencies(&mut orders)).await {
+            // The caller may read only the views.
+            Err(error) if error.reason == Reason::PermissionDenied => {}
+            added => added?,
         }
         Ok(Answer { header: Header { source_age: live.source_age, ..older(live, archived) }, body: orders })
     }

@@ -25,7 +25,7 @@ use super::schema::{ORDER_KEYS, ORDERS};
 use super::steps::Steps;
 use super::stock::StockEffect;
 use super::update::{Update, UpdateJob};
-use super::{Orders, Status, checkout_hint, keys, setup_hint};
+use super::{Orders, checkout_hint, keys, setup_hint};
 
 /// Maximum number of attempts while other writes keep changing the order. An attempt only fails if another write
 /// succeeded.
@@ -120,23 +120,7 @@ impl Orders {
     /// Errors: those of [`Orders::transition`]; `PRECONDITION_FAILED` also if the order is not paid, its amount is less
     /// than the refund, or a queue knows the key of a job.
     pub async fn update(&self, params: &Update) -> Result<Answer<Updated>> {
-        let answer = self.apply_update(params).await?;
-
-        let order = &answer.body.found.order;
-        if params.to.is_some() && order.status == Status::AwaitingPayment && order.stock().is_some() {
-            Box::pin(self.cancel_timeout(&params.order_id)).await;
-        }
-        Ok(answer)
-    }
-
-    async fn apply_update(&self, params: &Update) -> Result<Answer<Updated>> {
         params.check()?;
-        if params.plain_status().is_none() {
-            self.require_order_changes("named steps, partial refunds and changes of own fields").await?;
-        }
-        if params.has_merchant_parts() {
-            self.require_merchant_orders("revisions, moves to another user and jobs in updates").await?;
-        }
 
         let orders = self.critical(&params.order_id);
         let mut unconfirmed = orders.plan_unconfirmed(params).await?;
@@ -288,7 +272,7 @@ impl Orders {
         let transaction = transaction.then(ORDERS, keys::order(id), put);
         let transaction = self.with_stock_effect(transaction, &planned.order, planned.effect).await?;
 
-        // A cluster without transactions can cancel an order that has no checkout.
+        // A cancellation without a checkout and without jobs stays in one shard.
         if jobs.is_empty() && transaction.operations.len() == 1 {
             let conditions = transaction.conditions.into_iter().map(|(_, condition)| condition).collect();
             let operations = transaction.operations.into_iter().map(|(_, operation)| operation).collect();

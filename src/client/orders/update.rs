@@ -207,11 +207,6 @@ impl Update {
         Err(Error::new(Reason::PreconditionFailed, text))
     }
 
-    /// Whether a node of 0.5.0 would ignore a part of the request.
-    pub(super) fn has_merchant_parts(&self) -> bool {
-        self.if_revision.is_some() || self.user_id.is_some() || !self.jobs.is_empty()
-    }
-
     fn only_moves(&self) -> bool {
         self.refund.is_none() && self.fields.is_empty() && self.user_id.is_none() && self.jobs.is_empty()
     }

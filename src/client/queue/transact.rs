@@ -20,7 +20,7 @@ use std::sync::atomic::AtomicU64;
 use futures::FutureExt;
 use trivet_base::runtime::Instant;
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::types::{Answer, Error, Level, Outcome, Reason, RequestId, Result, Transaction, Write};
+use trivet_base::types::{Answer, Error, Outcome, Reason, RequestId, Result, Transaction, Write};
 
 use super::handle::Queue;
 use super::head::Floor;
@@ -103,8 +103,7 @@ impl Client {
             let is_missing = reason == Some(Reason::UnknownTable);
 
             // A transaction that would fail must not create a queue. So it is first rehearsed without its jobs.
-            let is_due = (is_missing && self.level() >= Level::REHEARSALS) || reason == Some(Reason::RequestMismatch);
-            let rehearses = round == 0 && is_due;
+            let rehearses = round == 0 && (is_missing || reason == Some(Reason::RequestMismatch));
             if rehearses && let Some(failure) = self.rehearse(&transaction, &mut id, deadline).boxed().await? {
                 return Ok(failure);
             }
@@ -169,7 +168,6 @@ impl Client {
         for table in BTreeSet::from_iter(transaction.keys().map(|(table, _)| table)) {
             self.admin().within(left()).table(table).await?.table.check_writable()?;
         }
-        self.level().require(Level::TRANSACTIONS, "transactions")?;
 
         for assumed in &puts.lanes {
             // A read of a row would count for the limits of the caller.

@@ -19,6 +19,7 @@ use crate::caching::hot::HotKeys;
 use crate::caching::near::NearCache;
 use crate::changes::StartingConsumers;
 use crate::channel::CallOptions;
+use crate::channel::unary::CallKind;
 use crate::origin::CallOrigin;
 use crate::routing::endpoints::is_stale_page;
 use crate::routing::known_rules::RuleEffects;
@@ -454,8 +455,8 @@ impl Core {
         let request = v1::DescribeTableRequest { name: table.to_owned() };
         let until = deadline.min(self.clock.now() + DESCRIBE_TIMEOUT);
 
-        match node.read_if_known(request, until).await {
-            Ok(described) => Ok(described.is_some()),
+        match node.send(request, CallKind::Read, until).await {
+            Ok(_) => Ok(true),
             Err(error) if matches!(error.reason, Reason::UnknownTable | Reason::InvalidRequest) => Ok(false),
             Err(error) => {
                 self.topologies.note_failure(&node, &error);

@@ -18,7 +18,6 @@ use trivet_wire::admin::{TableDetails, Topology};
 use crate::Connection;
 use crate::fallback::outage::Outages;
 use crate::routing::pool::ConnectionPool;
-use crate::snapshot::SnapshotTable;
 
 /// Value of `leader` when no leader is known. Operators number nodes upwards from 1, so no node has this id.
 const NO_LEADER: u64 = u64::MAX;
@@ -124,16 +123,6 @@ impl ClusterMap {
             entry.shards.by_id(header.shard).is_some_and(|shard| shard.epoch >= header.epoch)
         };
         self.nodes.contains_key(&header.node) && self.table(table).is_some_and(has_shard)
-    }
-
-    /// All tables, as the choice of a snapshot needs them.
-    pub(crate) fn snapshot_tables(&self) -> impl Iterator<Item = SnapshotTable> {
-        self.tables.iter().map(|(name, entry)| SnapshotTable {
-            name: name.clone(),
-            layout: entry.layout.clone(),
-            shards: entry.shards.clone(),
-            is_view: entry.is_view,
-        })
     }
 }
 

@@ -39,7 +39,6 @@ impl Table {
     /// accepts no older state or default value. A weak read level can return a version that is older than `known`.
     pub async fn get_unless(&self, key: impl Into<Bytes>, known: Timestamp) -> Result<Answer<Refreshed>> {
         let Answer { header, body } = self.get_omitting(key.into(), known).await?;
-        // The versions decide, so the result is right also if an older node has sent the value.
         let body = match body {
             Some(found) if found.timestamp == known => Refreshed::Unchanged,
             Some(found) => Refreshed::Changed(found),
@@ -50,19 +49,16 @@ impl Table {
 
     /// Adds `delta` to the key's value, which must be a decimal integer, but only if the sum lies within the bounds. A
     /// missing key counts as zero. The outcome is that of [`Table::increment_at_least`].
-    ///
-    /// A maximum or a time to live needs feature level 3.
     pub async fn increment_with(&self, key: impl Into<Bytes>, delta: i64, counter: Counter) -> Result<Answer<Outcome>> {
         let action = match counter {
             Counter { min: None, max: None, ttl: None } => Action::Increment { delta },
-            Counter { min: Some(min), max: None, ttl: None } => return self.increment_at_least(key, delta, min).await,
             Counter { min, max, ttl } => Action::Add { delta, min, max, ttl_ms: ttl.map(millis) },
         };
         self.single(key.into(), action).await
     }
 
     /// Changes fields of a JSON object, if the key passes all `tests`. The other fields keep their bytes, and the key
-    /// keeps its expiry. [`Outcome::applied`] says whether the tests passed. Needs feature level 3.
+    /// keeps its expiry. [`Outcome::applied`] says whether the tests passed.
     ///
     /// Errors: `NOT_A_DOCUMENT` if the key is absent, holds no JSON object, or a change is not possible.
     pub async fn patch(
@@ -78,12 +74,12 @@ impl Table {
     }
 
     /// Gives a key another time to live, or with `None` removes it. The value stays and gets a new version.
-    /// [`Outcome::applied`] is false if the key is absent. Needs feature level 3.
+    /// [`Outcome::applied`] is false if the key is absent.
     pub async fn expire(&self, key: impl Into<Bytes>, ttl: Option<Duration>) -> Result<Answer<Outcome>> {
         self.single(key.into(), Action::Expire { ttl_ms: ttl.map(millis) }).await
     }
 
-    /// Sets a key that never expires, although the table has a default time to live. Needs feature level 3.
+    /// Sets a key that never expires, although the table has a default time to live.
     pub async fn put_without_ttl(&self, key: impl Into<Bytes>, value: impl Into<Bytes>) -> Result<Answer<Outcome>> {
         let key = key.into();
         let actions = [Action::Put { value: value.into(), ttl_ms: None }, Action::Expire { ttl_ms: None }];

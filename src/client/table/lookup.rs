@@ -9,8 +9,7 @@ impl Table {
     /// [`Scan::collect_view_rows`], or page by page with [`Page::into_view_rows`](trivet_base::types::Page). To choose
     /// the page size or to continue at a cursor, pass `lookup.into()` as the bounds to [`Table::scan_with`].
     ///
-    /// The first page fails with `INVALID_REQUEST` if the fields do not order the view, or if the node runs 0.3 or an
-    /// older release.
+    /// The first page fails with `INVALID_REQUEST` if the fields do not order the view.
     pub fn lookup(&self, lookup: Lookup) -> Scan {
         self.scan(lookup.into())
     }

@@ -14,8 +14,8 @@ use bytes::Bytes;
 use futures::future::try_join_all;
 use trivet_base::keyspace::{bounds_of_view, key_of_view};
 use trivet_base::types::{
-    Action, Answer, BoundedIncrement, Class, Condition, Error, Operation, Outcome, Page, Read, ReadLevel, Reason,
-    Request, Response, Result, ScanBounds, ScanRequest, ShardId, Test, Timestamp, TraceParent, Versioned, Write,
+    Action, Answer, Class, Condition, Error, Operation, Outcome, Page, Read, ReadLevel, Request, Response, Result,
+    ScanBounds, ScanRequest, ShardId, Test, Timestamp, TraceParent, Versioned, Write,
 };
 
 use crate::fallback::Fallback;
@@ -289,21 +289,7 @@ impl Table {
     /// [`Outcome::applied`] says whether the value was changed. If it was, [`Outcome::integers`] holds the sum as its
     /// only element. Otherwise [`Outcome::observed`] holds the current value.
     pub async fn increment_at_least(&self, key: impl Into<Bytes>, delta: i64, min: i64) -> Result<Answer<Outcome>> {
-        let key = key.into();
-        let increment = BoundedIncrement { key: key.clone(), delta, min };
-        let refusal = match self.batch(increment.write(None)).await {
-            Ok(mut answer) => {
-                answer.body.integers.truncate(1);
-                return Ok(answer);
-            }
-            Err(error) if error.reason != Reason::NotAnInteger => return Err(error),
-            Err(error) => error,
-        };
-
-        // The write reports a sum below `min` as an overflow. A read tells that apart from a value that is no integer.
-        let Answer { header, body: current } = self.exactly().get_with(key, ReadLevel::Linearizable).await?;
-        let body = increment.refused(current, header.as_of).ok_or(refusal)?;
-        Ok(Answer { header, body })
+        self.single(key.into(), Action::Add { delta, min: Some(min), max: None, ttl_ms: None }).await
     }
 
     /// If the key passes the test `expected`, sets it to `new`, or deletes it if `new` is `None`. [`Outcome::applied`]

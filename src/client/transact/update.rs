@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet_base::types::{Action, Condition, Level, Operation, Result, Test, Versioned, Write};
+use trivet_base::types::{Action, Condition, Operation, Result, Test, Write};
 
 use super::Committed;
 use super::contention::Contention;
@@ -54,8 +54,7 @@ impl Table {
             let old = self.strict().within(contention.left()).get(key.clone()).await?.body;
             let value = change(old.as_ref().map(|old| old.value.clone()))?;
 
-            let level = self.core.topologies.current().as_ref().map(|map| map.level).unwrap_or_default();
-            let actions = lifetime.actions(value.clone(), old.as_ref(), level, self.core.clock.wall_ms());
+            let actions = lifetime.actions(value.clone(), old.is_some());
             let test = old.map_or(Test::Absent, |old| Test::Version(old.timestamp));
             let write = Write {
                 request: None,
@@ -73,37 +72,14 @@ impl Table {
 }
 
 impl Lifetime {
-    /// The actions that store a value with this lifetime in a cluster of this level.
-    fn actions(self, value: Bytes, old: Option<&Versioned>, level: Level, now_ms: u64) -> Vec<Action> {
-        let put = |ttl_ms| Action::Put { value: value.clone(), ttl_ms };
-        match (self, old.map(|old| old.expires_ms)) {
-            (Lifetime::Limited(ttl), _) => vec![put(Some(millis(ttl)))],
-            (Lifetime::Kept, None) => vec![put(None)],
-            (Lifetime::Kept, Some(_)) if level >= Level::REPLACING => vec![Action::Replace { value }],
-            (Lifetime::Kept, Some(Some(end_ms))) => vec![put(Some(end_ms.saturating_sub(now_ms).max(1)))],
-            _ if level >= Level::TRANSACTIONS => vec![put(None), Action::Expire { ttl_ms: None }],
-            // Below that level, no table has a default time to live.
-            _ => vec![put(None)],
+    /// The actions that store a value with this lifetime.
+    fn actions(self, value: Bytes, exists: bool) -> Vec<Action> {
+        match self {
+            Lifetime::Kept if exists => vec![Action::Replace { value }],
+            Lifetime::Kept => vec![Action::Put { value, ttl_ms: None }],
+            Lifetime::Limited(ttl) => vec![Action::Put { value, ttl_ms: Some(millis(ttl)) }],
+            // A put alone would get the table's default time to live.
+            Lifetime::Unlimited => vec![Action::Put { value, ttl_ms: None }, Action::Expire { ttl_ms: None }],
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use trivet_base::types::Timestamp;
-
-    use super::*;
-
-    #[test]
-    fn an_update_keeps_the_expiry_in_older_clusters() {
-        let put = |ttl_ms| Action::Put { value: "new".into(), ttl_ms };
-        let actions = |expires_ms, level| {
-            let old = Versioned { timestamp: Timestamp(1), value: "old".into(), expires_ms };
-            Lifetime::Kept.actions("new".into(), Some(&old), level, 100)
-        };
-        assert_eq!(actions(None, Level::FIRST), [put(None)]);
-        assert_eq!(actions(None, Level::TRANSACTIONS), [put(None), Action::Expire { ttl_ms: None }]);
-        assert_eq!(actions(Some(130), Level::TRANSACTIONS), [put(Some(30))]);
-        assert_eq!(actions(Some(90), Level::TRANSACTIONS), [put(Some(1))]);
     }
 }

@@ -27,14 +27,11 @@ pub struct CallMeter {
     nodes: BTreeMap<NodeId, NodeCounters>,
     requests: BTreeMap<TableId, f64>,
     calls: BTreeMap<TableId, CallCounts<f64>>,
-    /// Whether all nodes that respond count their calls. Those of 0.5.0 do not.
-    is_complete: bool,
 }
 
 impl CallMeter {
     /// Adds the calls since the last reports.
     pub fn observe(&mut self, directory: &Directory, reports: &BTreeMap<NodeId, NodeReport>) {
-        self.is_complete = reports.values().all(|report| report.calls.is_some());
         self.nodes.retain(|node, _| directory.node(*node).is_some());
         self.requests.retain(|table, _| directory.table(*table).is_some());
         self.calls.retain(|table, _| directory.table(*table).is_some());
@@ -45,7 +42,7 @@ impl CallMeter {
         let since = |now: u64, before: u64| now.checked_sub(before).unwrap_or(now) as f64;
         for report in reports.values() {
             let requests = report.shards.iter().map(|shard| (shard.shard, shard.requests)).collect();
-            let calls = report.calls.iter().flatten().copied().collect();
+            let calls = report.calls.iter().copied().collect();
             let Some(before) = self.nodes.insert(report.node, NodeCounters { requests, calls }) else { continue };
 
             for shard in &report.shards {
@@ -53,7 +50,7 @@ impl CallMeter {
                 let before = before.requests.get(&shard.shard).copied().unwrap_or(0);
                 *self.requests.entry(row.table).or_default() += since(shard.requests, before);
             }
-            for (table, counts) in report.calls.iter().flatten() {
+            for (table, counts) in &report.calls {
                 let new = counts.combine(before.calls.get(table).copied().unwrap_or_default(), since);
                 let sums = self.calls.entry(*table).or_default();
                 *sums = sums.combine(new, |sum, new| sum + new);
@@ -61,8 +58,8 @@ impl CallMeter {
         }
     }
 
-    /// The recent calls to these tables. `None` if some nodes do not count theirs.
-    pub fn mix(&self, directory: &Directory, tables: &BTreeSet<TableId>) -> Option<CallMix> {
+    /// The recent calls to these tables.
+    pub fn mix(&self, directory: &Directory, tables: &BTreeSet<TableId>) -> CallMix {
         let counted = || tables.iter().filter_map(|table| Some((*table, *self.calls.get(table)?)));
         let sums =
             counted().fold(CallCounts::<f64>::default(), |sums, (_, own)| sums.combine(own, |sum, own| sum + own));
@@ -74,13 +71,13 @@ impl CallMeter {
         let coupled = sums.transactions + sums.fresh_reads;
         let calls = (requests - sums.further_shards).max(coupled).max(1.0);
 
-        self.is_complete.then_some(CallMix {
+        CallMix {
             coupled: coupled / calls,
             crossing: sums.crossing / calls,
             further_slots: sums.further_slots / calls,
             contended: sums.contended / calls,
             global_reads: global_reads / calls,
-        })
+        }
     }
 }
 

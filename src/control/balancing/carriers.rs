@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use futures::future::join_all;
 use trivet_base::catalog::{Directory, change};
 use trivet_base::runtime::{Instant, timeout_at};
-use trivet_base::types::{Epoch, Level, NodeId, ReplicaRole, Result, ShardDescriptor, ShardId, Timestamp};
+use trivet_base::types::{Epoch, NodeId, ReplicaRole, Result, ShardDescriptor, ShardId, Timestamp};
 use trivet_node::replicas::{ExchangeEvent, StoredAsk, TransferAsk};
 use trivet_node::{Node, NodeReport};
 
@@ -46,10 +46,6 @@ pub async fn plan_carriers(
     planned: BalancerActivity<'_>,
 ) -> bool {
     let node = writer.node();
-    if directory.level().level < Level::CARRIERS {
-        return false;
-    }
-
     let (shards, carriers) = groups(node, directory, inventory, reports, planned);
     let now = node.clock().now().saturating_duration_since(started);
     let mut plan = planner.plan(&shards, &carriers, &node.tuning().sizes.get(), now);

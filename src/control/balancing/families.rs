@@ -10,7 +10,7 @@ use std::time::Duration;
 use futures::future::join_all;
 use trivet_base::catalog::Directory;
 use trivet_base::keyspace::SlotRange;
-use trivet_base::types::{Level, NodeId, Partitioning, ShardDescriptor, TableDescriptor, TableId};
+use trivet_base::types::{NodeId, Partitioning, ShardDescriptor, TableDescriptor, TableId};
 use trivet_client::leftovers::{STAGING, is_staging};
 use trivet_client::orders::schema::{CHECKOUT_TABLES, ORDER_KEYS, ORDERS};
 use trivet_node::Node;
@@ -28,7 +28,7 @@ pub fn members_of(directory: &Directory, table: TableId) -> BTreeSet<TableId> {
 
 /// The tables that are placed together. No table is in two of the sets.
 pub fn placed_together(node: &Node, directory: &Directory) -> Vec<BTreeSet<TableId>> {
-    if !has_families(node, directory) {
+    if !has_families(node) {
         return Vec::new();
     }
 
@@ -51,15 +51,14 @@ pub fn placed_together(node: &Node, directory: &Directory) -> Vec<BTreeSet<Table
 }
 
 /// Whether the cluster places any tables together.
-pub fn has_families(node: &Node, directory: &Directory) -> bool {
-    let has_carriers = node.tuning().sizes.get().gather_after.is_some();
-    has_carriers && directory.level().level >= Level::TABLE_GROUPS
+pub fn has_families(node: &Node) -> bool {
+    node.tuning().sizes.get().gather_after.is_some()
 }
 
 /// Collects the partners that these nodes know, and sends them the partners from earlier exchanges.
 pub async fn exchange_partners(node: &Node, directory: &Directory, nodes: impl Iterator<Item = NodeId>) {
     let has_choice = directory.tables().any(|entry| can_move(directory, entry.descriptor.id));
-    if !has_choice || !has_families(node, directory) {
+    if !has_choice || !has_families(node) {
         return;
     }
 

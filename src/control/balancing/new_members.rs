@@ -23,7 +23,7 @@ pub struct Relatives {
 impl Relatives {
     /// Finds the family of a new table, which may be requested `beside` another one.
     pub fn of(node: &Node, directory: &Directory, table: &NewTable, beside: Option<&str>) -> Relatives {
-        if !families::has_families(node, directory) || table.partitioning != Partitioning::Hash {
+        if !families::has_families(node) || table.partitioning != Partitioning::Hash {
             return Relatives::default();
         }
 

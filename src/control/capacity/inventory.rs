@@ -19,7 +19,7 @@ pub struct Host {
     pub state: NodeState,
     pub alive: bool,
     pub priority: LeaderPriority,
-    /// `None` if the node is down, has just started, or runs an older build; likewise `disk`.
+    /// `None` if the node is down or has just started; likewise `disk`.
     pub processor: Option<Processor>,
     pub disk: Option<Disk>,
 }

@@ -150,7 +150,7 @@ fn notes(inventory: &CapacityInventory, now: &[Option<f64>]) -> Vec<String> {
     let hosts = || inventory.hosts.iter();
     note(hosts().filter(|host| !host.alive).collect(), "down; each loss comes on top of that");
     let unmeasured = hosts().filter(|host| host.is_unmeasured()).collect();
-    note(unmeasured, "no measurement; wait some seconds after a start, or upgrade an older build");
+    note(unmeasured, "no measurement; wait some seconds after a start");
 
     let mut machines = BTreeMap::<u64, Vec<&Host>>::new();
     let mut crowded = Vec::new();

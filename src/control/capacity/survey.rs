@@ -180,7 +180,7 @@ impl Capacity {
             id: row.id,
             zone: row.zone.clone(),
             state: row.standing,
-            // An older build refuses the request, and a saturated node may answer too late.
+            // A saturated node may answer too late.
             alive: answer.as_ref().err().is_none_or(|error| error.reason == Reason::InvalidRequest)
                 || member.is_alive(row.id),
             priority: directory.leader_priority(row.id, self.node.clock().wall_ms()),

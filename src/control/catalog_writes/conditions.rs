@@ -2,8 +2,7 @@
 //!
 //! The conditions belong to the task that serves a step, so no kind of change needs a parameter for them. `requests`
 //! wraps each request of that task in a [`ConditionalAsk`]. The leader of shard 0 sets the conditions for the task that
-//! answers, and `writer` checks them and adds the versions of the objects' rows to its compare-and-swap. A leader of an
-//! older release refuses the wrapped request, so it cannot ignore a condition.
+//! answers, and `writer` checks them and adds the versions of the objects' rows to its compare-and-swap.
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};

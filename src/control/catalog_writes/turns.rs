@@ -27,8 +27,7 @@ use crate::catalog_writes::issued::{self, issued_at};
 pub struct Turn {
     term: u64,
     answered: u64,
-    /// From the leader: its revision of the catalog. From a sender: the revision at which the request was issued. Nodes of
-    /// 0.4.0 leave it out.
+    /// From the leader: its revision of the catalog. From a sender: the revision at which the request was issued.
     #[serde(default)]
     revision: Option<Timestamp>,
 }
@@ -42,7 +41,7 @@ pub struct InTurnAsk {
     pub kind: String,
     /// The other request, as JSON.
     pub body: String,
-    /// The approved step that the request carries out. Nodes of 0.4.0 ignore it.
+    /// The approved step that the request carries out.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub step: Option<ApprovedStep>,
 }
@@ -87,8 +86,7 @@ impl Turns {
 }
 
 /// Sends an encoded request to the leader of shard 0 until it arrives in its turn, and returns the encoded response.
-/// Returns `None` if the leader runs a release without turns.
-pub async fn send(node: &Node, kind: &str, body: &[u8], timeout: Duration) -> Result<Option<String>> {
+pub async fn send(node: &Node, kind: &str, body: &[u8], timeout: Duration) -> Result<String> {
     let mut question =
         InTurnAsk { turn: None, kind: kind.to_owned(), body: text(body), step: approved_step::current() };
     let mut revision = issued::revision();
@@ -98,13 +96,12 @@ pub async fn send(node: &Node, kind: &str, body: &[u8], timeout: Duration) -> Re
     while question.turn.is_none() || node.clock().now() < deadline {
         let note_failure = |error: &Error| may_have_taken_effect |= question.turn.is_some() && is_interrupted(error);
         match node.member().ask_system_leader_noting(&question, timeout, note_failure).await {
-            Ok(InTurn::Answered(answer)) => return Ok(Some(answer)),
+            Ok(InTurn::Answered(answer)) => return Ok(answer),
             Ok(InTurn::Again(turn)) => {
                 revision = revision.or(turn.revision);
                 question.turn = Some(Turn { revision, ..turn });
             }
             Err(error) if may_have_taken_effect => return Err(undetermined(&error)),
-            Err(error) if is_from_release_without_turns(&error) => return Ok(None),
             Err(error) => return Err(error),
         }
     }
@@ -122,11 +119,6 @@ fn is_interrupted(error: &Error) -> bool {
 fn undetermined(last: &Error) -> Error {
     let advice = "the change was interrupted: check whether it was made before you repeat it";
     Error::new(Reason::ResultUndetermined, format!("{advice}. Its last attempt said: {}", last.message))
-}
-
-/// Such a release has only this text for a request that it does not know.
-fn is_from_release_without_turns(error: &Error) -> bool {
-    error.reason == Reason::InvalidRequest && error.message.ends_with("'in_turn'")
 }
 
 fn text(json: &[u8]) -> String {

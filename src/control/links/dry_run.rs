@@ -40,10 +40,6 @@ pub async fn check(node: &Node, name: &str, link: Link, alter: bool, earlier: Ea
 
     wait_for_newest(node).await?;
     let kind = offers::wait_for_permission(node, &link).await?;
-    offers::refuse_unreadable(node, &link).await?;
-    if alter {
-        offers::refuse_older_runners(node, name).await?;
-    }
 
     // The plan has yet to create or alter the link's table, so the present catalog could wrongly refuse the link.
     if earlier.prepares_table {

@@ -86,7 +86,6 @@ pub async fn create_link(node: &Node, name: &str, link: Link) -> Result<bool> {
     }
 
     let kind = offers::wait_for_permission(node, &link).await?;
-    offers::refuse_unreadable(node, &link).await?;
     request(node, LinkAsk::Create { name: name.to_owned(), link: Box::new(link), kind }).await
 }
 
@@ -100,14 +99,11 @@ pub async fn alter_link(node: &Node, name: &str, link: Link) -> Result<bool> {
     }
 
     offers::wait_for_permission(node, &link).await?;
-    offers::refuse_unreadable(node, &link).await?;
-    offers::refuse_older_runners(node, name).await?;
     request(node, LinkAsk::Alter { name: name.to_owned(), link: Box::new(link) }).await
 }
 
 /// Records a request to forget the dead letters of a link.
 pub async fn dismiss_dead_letters(node: &Node, name: &str) -> Result<()> {
-    offers::refuse_older_runners(node, name).await?;
     request(node, LinkAsk::Dismiss { name: printable(name) }).await.map(drop)
 }
 

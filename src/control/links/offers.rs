@@ -4,9 +4,7 @@ use std::time::Duration;
 
 use trivet_base::catalog::change::no_runner;
 use trivet_base::runtime::Attempts;
-use trivet_base::types::{
-    ConnectionKind, Error, LINKS_TABLE, Level, Link, RUNNERS_TAG, Result, RunnerOffer, ScanBounds,
-};
+use trivet_base::types::{ConnectionKind, Error, LINKS_TABLE, Link, RUNNERS_TAG, Result, RunnerOffer, ScanBounds};
 use trivet_node::Node;
 
 use super::table;
@@ -21,29 +19,6 @@ const PAGES_MAX: usize = 8;
 /// Waits until a runner permits the link. Returns the kind of its connections.
 pub async fn wait_for_permission(node: &Node, link: &Link) -> Result<ConnectionKind> {
     wait_for(node, |offers| permission(offers, link)).await
-}
-
-/// Fails while a runner of 0.4.0 may run this link. It would keep the former definition and the dead letters.
-pub async fn refuse_older_runners(node: &Node, name: &str) -> Result<()> {
-    let directory = node.directory();
-    let Some(row) = directory.link(name) else { return Ok(()) };
-    refuse_older(node, Level::LINK_CHANGES, |offer| offer.permits(&row.link).is_ok()).await
-}
-
-/// Fails for a definition with new fields while a runner that does not know them runs. That runner would skip the link.
-pub async fn refuse_unreadable(node: &Node, link: &Link) -> Result<()> {
-    match link.required_level() {
-        Level::LINKS => Ok(()),
-        needed => refuse_older(node, needed, |_| true).await,
-    }
-}
-
-async fn refuse_older(node: &Node, needed: Level, is_concerned: impl Fn(&RunnerOffer) -> bool) -> Result<()> {
-    let is_older = |offer: &RunnerOffer| offer.level < Some(needed) && is_concerned(offer);
-    if offers(node).await?.iter().any(is_older) {
-        return Err(Error::invalid("a link runner is too old for this: upgrade all runners, and try again in 10 s"));
-    }
-    Ok(())
 }
 
 /// Waits until a runner has a connection of this name to a Trivet cluster.

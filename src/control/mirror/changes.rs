@@ -53,7 +53,7 @@ pub async fn change(node: &Node, seen: LinkId, change: MirrorChange) -> Result<O
     wait_for_newest(node).await?;
     let has_cut = change == MirrorChange::Promote && report(node).await?.is_some_and(|report| report.cut.is_some());
 
-    // This trial also checks the feature level, which a leader of an older release cannot do.
+    // The trial shows whether a new mirror needs a connection.
     let (_, write) = change_mirror(&node.directory(), seen, &change, facts(node, has_cut))?;
     if let (MirrorChange::Create { connection, .. }, Some(_)) = (&change, write) {
         wait_for_cluster_connection(node, connection).await?;

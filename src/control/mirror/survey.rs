@@ -6,7 +6,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use futures::{StreamExt, stream};
 use trivet_base::runtime::sleep;
-use trivet_base::types::{Error, Level, Reason, Result, ShardSurvey};
+use trivet_base::types::{Error, Reason, Result, ShardSurvey};
 use trivet_node::Node;
 use trivet_node::router::SurveyAsk;
 
@@ -25,12 +25,12 @@ impl Control {
     }
 }
 
-/// Surveys the shards. The result is empty outside a pair, and below [`Level::MIRROR_PROMISES`].
+/// Surveys the shards. The result is empty outside a pair.
 ///
 /// Errors: `NO_QUORUM`.
 pub async fn survey(node: &Node) -> Result<ShardSurvey> {
     let mut survey = ShardSurvey::default();
-    if node.directory().mirror().is_none() || node.directory().level().level < Level::MIRROR_PROMISES {
+    if node.directory().mirror().is_none() {
         return Ok(survey);
     }
 

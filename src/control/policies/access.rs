@@ -8,7 +8,7 @@ use futures::future::{BoxFuture, join_all};
 use serde_json::json;
 use trivet_base::access::{Grant, Policy, PolicyChange, Renewal, Token, User};
 use trivet_base::catalog::change;
-use trivet_base::types::{Error, Level, Reason, Result, Timestamp};
+use trivet_base::types::{Error, Result, Timestamp};
 use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 use trivet_node::security::{CallerCount, CallersAsk, NewSecret, Permit, login_name, refusal_of_plaintext};
@@ -139,8 +139,6 @@ async fn renew_token(node: &Node, request: TokenRenewal) -> Result<IssuedToken> 
     let TokenRenewal { name, lasts_ms, overlap_ms } = request;
     wait_for_newest(node).await?;
     let directory = node.directory();
-    // A leader of an older build would not know the request.
-    directory.level().level.require(Level::OWNERS, "renewals of tokens")?;
 
     let lifetime_ms = |token: &Token| Some(token.expires_ms?.saturating_sub(token.created_ms));
     let lasts_ms = lasts_ms.or_else(|| directory.policy().tokens.get(&name).and_then(lifetime_ms));
@@ -244,8 +242,7 @@ pub async fn callers(node: &Node) -> CallersResponse {
         };
         match answer {
             Ok(Some(callers)) => all.callers.extend(callers.into_iter().map(caller)),
-            // A build without TLS does not know the question.
-            Ok(None) | Err(Error { reason: Reason::InvalidRequest, .. }) => all.without_tls.push(node),
+            Ok(None) => all.without_tls.push(node),
             Err(_) => all.silent.push(node),
         }
     }

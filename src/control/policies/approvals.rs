@@ -2,11 +2,11 @@
 
 use futures::future::BoxFuture;
 use trivet_base::catalog::change::{self, PlanChange, PlanOutcome};
-use trivet_base::types::{Level, Result, Timestamp};
+use trivet_base::types::{Result, Timestamp};
 use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 
-use crate::catalog_writes::revisions::{wait_for_newest, wait_for_revision};
+use crate::catalog_writes::revisions::wait_for_revision;
 use crate::catalog_writes::writer::CatalogWriter;
 use crate::requests::ask_leader;
 
@@ -22,12 +22,6 @@ impl Question for PlansAsk {
 /// Changes the plans, and waits until this node's catalog cache shows the result. The caller has checked the rights.
 pub fn change_plans(node: &Node, change: PlanChange) -> BoxFuture<'_, Result<PlanOutcome>> {
     Box::pin(async move {
-        if node.directory().level().level < Level::APPROVALS {
-            // The leader may run a release that does not know the request.
-            wait_for_newest(node).await?;
-            node.directory().level().level.require(Level::APPROVALS, "approvals")?;
-        }
-
         let (outcome, revision) = ask_leader(node, &PlansAsk(change)).await?;
         wait_for_revision(node, revision).await.map(|()| outcome)
     })

@@ -74,18 +74,13 @@ pub async fn preview_rules(node: &Node, change: RulesChange) -> Result<RulesPrev
     let question = parsed(node, change)?;
     let directory = node.directory();
     let (after, _) = changed(&directory, &question, node.clock().wall_ms())?;
-    let after = Some(RuleSet { revision: directory.revision().0, rules: after });
+    let after = RuleSet { revision: directory.revision().0, rules: after };
     let forecasts = forecast(node, question.put).await?;
     Ok(RulesPreview { report: RulesReport { rules: rules(node), forecasts }, after })
 }
 
 fn parsed(node: &Node, change: RulesChange) -> Result<RulesAsk> {
     let put = rules::parse(&change.definitions, node.clock().wall_ms())?;
-    let directory = node.directory();
-    if directory.cluster().is_some() {
-        // The leader of shard 0 may run a build that ignores the new fields of a rule.
-        put.iter().try_for_each(|(name, rule)| rule.require_level(name, directory.level().level))?;
-    }
     Ok(RulesAsk { put, switches: change.switches, drop: change.drop })
 }
 

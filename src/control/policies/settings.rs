@@ -9,7 +9,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use trivet_base::catalog::change;
 use trivet_base::runtime::timeout;
-use trivet_base::types::{Error, Level, NodeId, Reason, Result, Timestamp};
+use trivet_base::types::{Error, NodeId, Reason, Result, Timestamp};
 use trivet_node::peers::ask::Question;
 use trivet_node::{Node, SettingValues};
 use trivet_wire::admin::{ChangedSetting, NodeSetting, Setting, SettingsChange, SettingsOutcome, SettingsReport};
@@ -85,12 +85,6 @@ impl Control {
 /// Sets and resets settings, all together or not at all.
 pub async fn change_settings(node: &Node, change: SettingsChange) -> Result<SettingsOutcome> {
     let question = SettingsAsk { values: checked(node, &change)?, dry_run: change.dry_run };
-    if node.directory().level().level < Level::SETTINGS {
-        // The leader of shard 0 may run a release that does not know the request, and would not name the cause.
-        wait_for_newest(node).await?;
-        change::set_settings(&node.directory(), &question.values)?;
-    }
-
     let (mut before, revision) = ask_leader(node, &question).await?;
     let mut pending_nodes = Vec::new();
     if !change.dry_run {

@@ -13,7 +13,7 @@ use crate::catalog_writes::writer::CatalogWriter;
 use crate::handle::Control;
 use crate::requests::ask_leader;
 use crate::schema::locality::{check_change, check_owner_can_end};
-use crate::schema::tables::{CreateAsk, check_default_ttl, describe_table, request_creation};
+use crate::schema::tables::{CreateAsk, describe_table, request_creation};
 use crate::sharding::copies;
 use crate::sharding::shards::details_of;
 
@@ -110,7 +110,6 @@ pub async fn alter_table(
 ) -> Result<TableDetails> {
     check_change(node, &locality)?;
     check_owner_can_end(node, &request.table, &locality)?;
-    check_default_ttl(node, default_ttl_ms)?;
 
     let TableChange { table, new_name, replication, history_ms, read_replicas, read_replica_zone, dry_run } = request;
     let change =

@@ -36,8 +36,7 @@ impl Question for HoldAsk {
 impl Control {
     /// Keeps history for the backups in a place, or stops keeping it. Replaces the previous hold of the same place.
     ///
-    /// Errors: `UNKNOWN_TABLE`; `INVALID_REQUEST` if the feature level of the cluster is too low, or if there are too
-    /// many holds.
+    /// Errors: `UNKNOWN_TABLE`; `INVALID_REQUEST` if there are too many holds.
     pub fn hold_history(&self, hold: HistoryHold) -> BoxFuture<'_, Result<()>> {
         Box::pin(hold_history(&self.node, hold))
     }

@@ -16,7 +16,6 @@ use trivet_wire::proto::v1::Locality;
 
 use crate::catalog_writes::revisions::wait_for_newest;
 use crate::handle::Control;
-use crate::nodes::levels::once_known;
 use crate::schema::owner_samples::OwnerSample;
 
 /// How long a description waits for the shards. A client asks another node after two seconds.
@@ -46,11 +45,16 @@ impl Control {
     }
 }
 
-/// Checks a change before it goes to the leader of shard 0, which may run a build that ignores it.
+/// Checks a change before it goes to the leader of shard 0.
+///
+/// Errors: `NOT_READY` on a node without the catalog, which would skip the checks of owners.
 pub fn check_change(node: &Node, change: &LocalityChange) -> Result<()> {
     change.new_owner().map(OwnerPath::parse).transpose()?;
-    let directory = node.directory();
-    once_known(&directory, change.check_level(directory.level().level))
+    if *change != LocalityChange::default() && node.directory().cluster().is_none() {
+        let text = "this node has not received the catalog yet: repeat the request, or ask another node";
+        return Err(Error::new(Reason::NotReady, text));
+    }
+    Ok(())
 }
 
 /// Refuses to remove or replace an owner while a shard of its table is down. The views would become global at once, so

@@ -9,7 +9,7 @@ use trivet_base::catalog::change::{self, Creation, LocalityChange, REPLICATION_D
 use trivet_base::catalog::{Directory, HistoryRow, NodeState, TableEntry};
 use trivet_base::runtime::{Attempts, Instant};
 use trivet_base::types::{
-    Edition, Error, Level, NodeId, Partitioning, Reason, Result, ShardDescriptor, ShardId, TableDescriptor, TableId,
+    Edition, Error, NodeId, Partitioning, Reason, Result, ShardDescriptor, ShardId, TableDescriptor, TableId,
     Timestamp, ViewDescriptor,
 };
 use trivet_node::Node;
@@ -145,10 +145,7 @@ impl CreateAsk {
     /// Returns the number of voters per shard at creation, and the number once there are enough nodes. If the client
     /// requested a number, the table must have it from the start.
     fn voters(&self, directory: &Directory, former: Option<&TableDescriptor>, nodes: u32) -> (u32, u32) {
-        // `view rebuild` of older builds requests as many voters as the view has, which may be fewer than desired. So
-        // such a number does not count as requested by the client.
-        let repeats = |voters: u32| former.is_some_and(|former| voters == copies::voters(directory, former));
-        match self.replication.filter(|&voters| !repeats(voters)) {
+        match self.replication {
             Some(voters) => (voters, voters),
             None => {
                 let beside = self.beside.as_ref().and_then(|name| directory.table_by_name(name));
@@ -250,7 +247,7 @@ impl Control {
     }
 }
 
-/// Like [`request_creation`], but first checks that the cluster supports the default time to live and the locality.
+/// Like [`request_creation`], for a table with a default time to live and a locality.
 pub async fn create_table(
     node: &Node,
     request: NewTable,
@@ -258,22 +255,9 @@ pub async fn create_table(
     locality: LocalityChange,
 ) -> Result<TableDetails> {
     check_change(node, &locality)?;
-    check_default_ttl(node, default_ttl_ms)?;
 
     let LocalityChange { beside, owner, .. } = locality;
     request_creation(node, CreateAsk { default_ttl_ms, beside, owner, ..CreateAsk::from_request(request) }).await
-}
-
-/// Checks the feature level before a request goes to the leader of shard 0, which may run a build that ignores a default
-/// time to live.
-pub fn check_default_ttl(node: &Node, default_ttl_ms: Option<u64>) -> Result<()> {
-    match default_ttl_ms {
-        None | Some(0) => Ok(()),
-        Some(_) => {
-            let directory = node.directory();
-            crate::nodes::levels::once_known(&directory, change::require_default_ttl(&directory))
-        }
-    }
 }
 
 /// Asks the leader of shard 0 to create a table or view, and waits until its shards have leaders.
@@ -353,8 +337,7 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
             let created = if is_time_known { node.member().clock().stamp() } else { Timestamp::ZERO };
             // Behind a fence, the creation dates a truncation exactly. The row's version does not: the catalog's time
             // may be ahead.
-            let is_dated = is_time_known && directory.level().level >= Level::FENCES;
-            let history = HistoryRow { created, replaces: request.empties && !is_dated };
+            let history = HistoryRow { created, replaces: request.empties && !is_time_known };
             let Creation { table, shards, write } = build(directory)?.dated(history);
             Ok(Some(((table, shards), write)))
         })

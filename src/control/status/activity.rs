@@ -5,7 +5,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use trivet_base::types::{NodeId, TableId};
 use trivet_node::Node;
-use trivet_node::monitor::{LoadAsk, SLOW_CALLS_MAX, SlowAsk, SlowEntriesAsk};
+use trivet_node::monitor::{LoadAsk, SLOW_CALLS_MAX, SlowAsk};
 use trivet_wire::admin::{SlowCalls, SlowEntry, SlowFilter, SlowReport, TableLoad, TableLoads};
 
 use crate::handle::Control;
@@ -42,7 +42,7 @@ pub async fn slow_calls(node: &Node, last: Duration, limit: usize) -> SlowCalls 
 /// The entries of all slow logs that ended within the `last` time, and the nodes that sent none.
 pub async fn slow_entries(node: &Node, last: Duration) -> (Vec<SlowEntry>, Vec<NodeId>) {
     let last = if last.is_zero() { Duration::MAX } else { last };
-    let (answers, missing) = gather(node, &SlowEntriesAsk(SlowAsk { last, limit: SLOW_CALLS_MAX })).await;
+    let (answers, missing) = gather(node, &SlowAsk { last, limit: SLOW_CALLS_MAX }).await;
     (answers.into_iter().flatten().collect(), missing)
 }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use trivet_base::catalog::{Directory, TableEntry};
-use trivet_base::types::{Level, NodeId, Partitioning, QUEUE_TABLE_PREFIX};
+use trivet_base::types::{NodeId, Partitioning, QUEUE_TABLE_PREFIX};
 use trivet_client::leftovers::is_leftover;
 use trivet_client::orders::schema::{ORDER_KEYS, ORDERS, ORDERS_OWNER};
 use trivet_node::Node;
@@ -24,10 +24,6 @@ const SAMPLE_TIME: Duration = Duration::from_millis(500);
 /// A note with the command, for each owner that would help.
 pub async fn suggestions(node: &Node) -> Vec<String> {
     let directory = node.directory();
-    if directory.level().level < Level::OWNERS {
-        return Vec::new();
-    }
-
     let mut candidates: BTreeMap<(&str, String), Vec<&str>> = BTreeMap::new();
     for entry in directory.tables().filter(|entry| lacks_owner(&directory, entry) && may_spread(&directory, entry)) {
         for (view, path) in views_by_owner(&directory, entry.descriptor.id) {

@@ -83,7 +83,7 @@ fn reports(inventory: &Inventory) -> BTreeMap<NodeId, NodeReport> {
         processors: None,
         problems: Vec::new(),
         space: None,
-        calls: None,
+        calls: Vec::new(),
         shards: Vec::new(),
     };
     let mut reports: BTreeMap<_, _> = all.iter().map(|&node| (node, empty(node))).collect();

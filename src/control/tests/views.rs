@@ -185,7 +185,7 @@ fn view_maintenance_batches_changes_under_load() {
     });
 }
 
-/// Below feature level 4, the request for the newest versions tells the workers that a reader waits.
+/// The request for the newest versions tells the workers that a reader waits.
 #[test]
 fn view_maintenance_is_notified_of_awaited_requests_from_any_node() {
     let (house, ..) = house_with_a_view();

@@ -66,7 +66,7 @@ pub async fn change_zones(node: &Node, change: ZoneChange, dry_run: bool) -> Res
     let now_ms = node.clock().wall_ms();
     let alive = reports.keys().copied().collect();
 
-    // The leader checks again. A leader of an older release could not explain a refusal.
+    // The leader checks again. This result serves a dry run.
     let row = change::plan_zones(&directory, &change, now_ms, &alive)?;
     if dry_run {
         let changed = row != *directory.zones();

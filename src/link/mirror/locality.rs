@@ -7,7 +7,7 @@ use super::schema::ClusterSchema;
 
 /// Changes the localities that differ. The tables must have their wanted names.
 pub async fn align(change: &MirroredSchema, ours: &ClusterSchema, cut: &CutSchema) -> Result<()> {
-    // Below feature level 5, a cluster has nothing to copy, or cannot store it.
+    // A stored cut may have no localities.
     let (Some(present), Some(wanted)) = (&ours.localities, &cut.localities) else { return Ok(()) };
 
     // A former primary may have dropped a table of the cut to which it rolls back.

@@ -47,7 +47,7 @@ impl OwnTables {
             let Some(source) = theirs.own_table(name) else { continue };
             let copy = match ours.own_table(name) {
                 Some(copy) => copy.clone(),
-                None if name == LEASES_TABLE && ours.keeps_promises => self.create_leases().await?,
+                None if name == LEASES_TABLE => self.create_leases().await?,
                 // Without a table of counts, the mirror has no rule that needs them.
                 None => continue,
             };

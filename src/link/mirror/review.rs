@@ -54,12 +54,6 @@ pub async fn differences(
     ours: &ClusterSchema,
 ) -> Result<Vec<String>> {
     let mut lines = Vec::new();
-    if !(theirs.keeps_promises && ours.keeps_promises) {
-        lines.push("leases and the counts of limits per day, because a cluster is below feature level 4".to_owned());
-    }
-    if ours.localities.is_none() && theirs.localities.as_ref().is_some_and(|all| !all.is_empty()) {
-        lines.push("the families and owners of tables, because this cluster is below feature level 5".to_owned());
-    }
     for (kind, checksum) in &theirs.access {
         if ours.access.get(kind).is_some_and(|own| own != checksum) {
             lines.push(format!("the {kind}s: compare `trivet {kind} list` in both clusters"));

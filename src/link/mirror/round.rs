@@ -138,7 +138,7 @@ impl Follower<'_> {
         let (tables, survey) =
             try_join(self.transfer(&mut session, pairing, primary, source), self.confirm(primary)).await?;
 
-        let schema = tables::describe(&self.theirs, &self.ours, &tables);
+        let schema = tables::describe(&self.theirs, &tables);
         let fingerprints = Some([self.ours.fingerprint, self.theirs.fingerprint]);
         if session.aligned != fingerprints {
             // Changes of the schema carry no token, so this write checks that no other runner has taken over.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use trivet_base::types::{
-    DeclaredLocalities, Level, MirrorRow, MirroredTable, Result, TableDescriptor, Timestamp, is_reserved_name,
+    DeclaredLocalities, MirrorRow, MirroredTable, Result, TableDescriptor, Timestamp, is_reserved_name,
 };
 use trivet_client::Client;
 
@@ -14,7 +14,7 @@ pub struct ClusterSchema {
     pub row: Option<MirrorRow>,
     /// The mirrored tables and views.
     pub all: Vec<MirroredTable>,
-    /// Their families and owners. `None` below feature level 5.
+    /// Their families and owners. `None` if the caller may not see them.
     pub localities: Option<DeclaredLocalities>,
     /// The cluster's time at the last refresh, in milliseconds since 1970.
     pub now_ms: u64,
@@ -24,8 +24,6 @@ pub struct ClusterSchema {
     pub history_from: Timestamp,
     /// Changes with each change of a table or view, and with each recovery.
     pub fingerprint: Option<u64>,
-    /// Whether the cluster has reached [`Level::MIRROR_PROMISES`].
-    pub keeps_promises: bool,
     /// The tables and views that are no part of a cut.
     pub unmirrored: Vec<TableDescriptor>,
     /// The checksums of roles, users and tokens.
@@ -40,7 +38,6 @@ impl ClusterSchema {
         self.now_ms = read.now_ms;
         self.recovered_ms = read.recovered_ms;
         self.history_from = read.history_from;
-        self.keeps_promises = read.level >= Level::MIRROR_PROMISES;
         self.unmirrored = read.unmirrored;
         self.access = read.access;
         if let Some(all) = read.tables {
@@ -61,9 +58,9 @@ impl ClusterSchema {
         self.all.iter().map(|it| &it.table).find(|table| table.name == name)
     }
 
-    /// The table of leases or of daily counts, if the cluster has it and can hand it over.
+    /// The table of leases or of daily counts, if the cluster has it.
     pub fn own_table(&self, name: &str) -> Option<&TableDescriptor> {
-        self.unmirrored.iter().find(|table| self.keeps_promises && table.name == name)
+        self.unmirrored.iter().find(|table| table.name == name)
     }
 
     /// The names of the users' tables and views that a mirror omits.

@@ -48,10 +48,10 @@ pub async fn create(
 }
 
 /// The schema of the primary for a cut in which the local tables have these sources.
-pub fn describe(theirs: &ClusterSchema, ours: &ClusterSchema, sources: &BTreeMap<TableId, TableId>) -> CutSchema {
+pub fn describe(theirs: &ClusterSchema, sources: &BTreeMap<TableId, TableId>) -> CutSchema {
     let all: BTreeMap<_, _> = theirs.all.iter().map(|it| (it.table.id, &it.table)).collect();
     let views = views::serving(&theirs.all);
-    let editions = views.iter().filter(|_| ours.keeps_promises).map(|(name, view)| (name.clone(), view.edition));
+    let editions = views.iter().map(|(name, view)| (name.clone(), view.edition));
     CutSchema {
         names: sources.iter().filter_map(|(&local, source)| Some((local, all.get(source)?.name.clone()))).collect(),
         settings: all.values().map(|it| (it.name.clone(), (it.history_ms, it.default_ttl_ms))).collect(),

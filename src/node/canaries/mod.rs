@@ -5,7 +5,7 @@
 //! - `metrics`: the results of the rotation.
 //!
 //! A canary write is an empty log entry. A quorum stores it and the leader applies it, but it creates no version and
-//! advances no timestamp. Every release applies such an entry, so it needs no feature level. In a busy group, the
+//! advances no timestamp. In a busy group, the
 //! canary waits for the next entry of the clients instead. A canary read waits until a quorum has
 //! confirmed the leader, like a linearizable read, but reads no row.
 //!

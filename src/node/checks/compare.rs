@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use trivet_base::runtime::random_u64;
-use trivet_base::types::{Error, Level, Reason, Result};
+use trivet_base::types::{Error, Reason, Result};
 use trivet_raft::Status;
 use trivet_shard::Shard;
 
@@ -40,14 +40,13 @@ fn next_due_shard(checks: &Checks) -> Option<Arc<Shard>> {
     let member = &checks.member;
     let CheckOptions { percent, every } = checks.options();
     let directory = member.directory();
-    let is_on = percent > 0 && directory.level().level >= Level::CHECKS;
     let has_disk = checks.fitness.check_disk().is_ok();
     let can_compare = |shard: &Shard| {
         let row = || directory.serving(shard.id());
         has_disk && shard.is_leader() && row().is_some_and(|row| row.replicas.len() > 1 && !row.is_changing())
     };
 
-    let hosted = if is_on { member.replicas().of_tables() } else { Vec::new() };
+    let hosted = if percent > 0 { member.replicas().of_tables() } else { Vec::new() };
     let hosted = hosted.iter().map(|shard| (shard.id(), can_compare(shard))).collect();
     let next = checks.schedule.lock().next(&hosted, every, member.clock().now());
     member.replicas().get(next?)

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
-use trivet_base::types::{NodeId, Reason, Result, ShardId};
+use trivet_base::types::{NodeId, Result, ShardId};
 use trivet_shard::Shard;
 use trivet_storage::{Batch, Engine};
 
@@ -157,11 +157,7 @@ impl Member {
 
     /// Asks another node for its damage. Returns `None` if it does not respond.
     pub async fn damage_on(&self, node: NodeId, timeout: Duration) -> Option<DamageReport> {
-        match self.peers().ask_often(node, &DamageAsk, timeout).await {
-            // Releases before 0.4.0 know neither the request nor any damage.
-            Err(error) if error.reason == Reason::InvalidRequest => Some(DamageReport::default()),
-            answer => answer.ok(),
-        }
+        self.peers().ask_often(node, &DamageAsk, timeout).await.ok()
     }
 
     /// Whether another node says that its replica of a shard or carrier is damaged.

@@ -44,7 +44,7 @@ pub struct FencedRange {
     /// The request ids of the range. Empty unless the step was [`FenceStep::Settle`].
     pub requests: SeenRequests,
     /// A version that the range's time has passed, so none of its later responses names an earlier one. Zero unless the
-    /// step was [`FenceStep::Settle`], and from builds up to 0.5.0.
+    /// step was [`FenceStep::Settle`].
     #[serde(default)]
     pub passed: Timestamp,
 }

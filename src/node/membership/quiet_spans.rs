@@ -70,8 +70,8 @@ pub(crate) struct WorkerBoard {
 }
 
 impl WorkerBoard {
-    /// Publishes spans, and returns true. Returns false if the published ones reach as far: readers on nodes of
-    /// 0.5.0 do not ask again, and wait for an update of all other ranges.
+    /// Publishes spans, and returns true. Returns false if the published ones reach as far: their readers already
+    /// wait for an update of all other ranges.
     pub fn publish(&self, spans: QuietSpans) -> bool {
         assert!(
             spans.ranges.is_sorted_by_key(|range| &range.view.start),

@@ -118,11 +118,6 @@ impl Monitor {
     }
 
     /// The latest slow calls of this node, newest first.
-    pub fn slow_calls(&self, question: SlowAsk) -> Vec<SlowCall> {
-        self.slow_entries(question).into_iter().map(|entry| entry.call).collect()
-    }
-
-    /// Like [`Monitor::slow_calls`], with the senders and keys of the calls.
     pub fn slow_entries(&self, question: SlowAsk) -> Vec<SlowEntry> {
         self.slow.latest(question, self.member.clock().now())
     }

@@ -30,6 +30,6 @@ pub use notices::Notices;
 pub use otlp::Collector;
 pub use rows::ShardSize;
 pub use samples::{Bucket, SAMPLE_EVERY_MS, SAMPLES_KEPT_MS, Sample, Samples, SamplesAsk};
-pub use slow::{SLOW_CALLS_MAX, SlowAsk, SlowEntriesAsk};
+pub use slow::{SLOW_CALLS_MAX, SlowAsk};
 pub use subject::{HasSubject, Subject};
 pub use tables::{HealthAsk, LoadAsk, NodeLoad, Rates};

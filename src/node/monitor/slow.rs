@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use trivet_base::runtime::Instant;
-use trivet_wire::admin::{SlowCall, SlowEntry};
+use trivet_wire::admin::SlowEntry;
 
 use super::metrics;
 use crate::peers::ask::Question;
@@ -26,15 +26,6 @@ pub struct SlowAsk {
 
 impl Question for SlowAsk {
     const KIND: &'static str = "slow_calls";
-    type Answer = Vec<SlowCall>;
-}
-
-/// Like [`SlowAsk`], with the senders and keys of the calls. A node of release 0.3.0 answers it without them.
-#[derive(Clone, Copy, Debug, serde::Serialize)]
-pub struct SlowEntriesAsk(pub SlowAsk);
-
-impl Question for SlowEntriesAsk {
-    const KIND: &'static str = SlowAsk::KIND;
     type Answer = Vec<SlowEntry>;
 }
 
@@ -87,6 +78,7 @@ impl SlowLog {
 #[cfg(test)]
 mod tests {
     use trivet_base::runtime::Clock;
+    use trivet_wire::admin::SlowCall;
 
     use super::*;
 

@@ -187,7 +187,8 @@ pub struct LevelAnswer {
 pub struct ShardAsk {
     /// The shard that the request concerns.
     pub shard: ShardId,
-    /// Unused. Older releases expect the field.
+    /// Unused. Nodes of 0.6.0 require the field.
+    #[serde(default)]
     argument: u64,
 }
 

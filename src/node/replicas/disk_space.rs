@@ -49,7 +49,7 @@ const REPORT_TIMEOUT: Duration = Duration::from_millis(500);
 const REPORT_VALID_FOR: Duration = Duration::from_secs(4);
 /// The retry delay sent to clients whose writes are refused. A leadership transfer takes less time.
 const REFUSED_RETRY: Duration = Duration::from_millis(100);
-/// The words by which a node reports a full disk. Released nodes send no other sign of it, so they must not change.
+/// The words by which a node reports a full disk. Nodes of 0.6.0 send no other sign of it, so they must not change.
 const NEARLY_FULL: &str = "the disk is nearly full";
 
 /// Whether the problem that a node reports for its disk is a lack of free space.
@@ -65,25 +65,12 @@ pub struct FreeSpaceAsk {
     pub node: NodeId,
     /// Whether this node has enough free disk space.
     pub enough: bool,
+    /// Whether the node has at least half of its reserve left.
+    pub stores_deletions: bool,
 }
 
 impl Question for FreeSpaceAsk {
     const KIND: &'static str = "room";
-    type Answer = bool;
-}
-
-/// A [`FreeSpaceAsk`] as this build sends it. Nodes up to 0.5.0 neither send nor read the further field.
-#[derive(serde::Serialize, serde::Deserialize)]
-pub(crate) struct FreeSpaceNotice {
-    node: NodeId,
-    enough: bool,
-    /// Whether the node has at least half of its reserve left.
-    #[serde(default)]
-    stores_deletions: bool,
-}
-
-impl Question for FreeSpaceNotice {
-    const KIND: &'static str = FreeSpaceAsk::KIND;
     type Answer = bool;
 }
 
@@ -270,17 +257,10 @@ impl DiskSpace {
     /// disk space.
     pub fn answer(&self, report: FreeSpaceAsk) -> bool {
         self.note(report.node, report.enough, self.member.clock().now());
-        self.level() == FreeSpace::Enough
-    }
-
-    /// Like [`DiskSpace::answer`], and records whether the other node can store deletions.
-    pub(crate) fn answer_notice(&self, notice: FreeSpaceNotice) -> bool {
-        let FreeSpaceNotice { node, enough, stores_deletions } = notice;
-        let answer = self.answer(FreeSpaceAsk { node, enough });
-        if let Some(report) = self.others.lock().get_mut(&node) {
-            report.stores_deletions_at = stores_deletions.then_some(report.at);
+        if let Some(noted) = self.others.lock().get_mut(&report.node) {
+            noted.stores_deletions_at = report.stores_deletions.then_some(noted.at);
         }
-        answer
+        self.level() == FreeSpace::Enough
     }
 }
 
@@ -373,7 +353,7 @@ async fn send_reports(space: &DiskSpace, free_space: FreeSpace) {
         space.member.replicas().groups().into_iter().flat_map(|shard| shard.group().status().voters.into_values());
     let others: BTreeSet<NodeId> = voters.filter(|&other| other != space.member.id()).collect();
     let enough = free_space == FreeSpace::Enough;
-    let question = FreeSpaceNotice { node: space.member.id(), enough, stores_deletions: free_space != FreeSpace::None };
+    let question = FreeSpaceAsk { node: space.member.id(), enough, stores_deletions: free_space != FreeSpace::None };
 
     let peers = space.member.peers();
     let sent = others.iter().map(|&other| peers.ask_for(other, &question, REPORT_TIMEOUT));

@@ -32,8 +32,7 @@ const HANDOVER_TIMEOUT: Duration = Duration::from_secs(5);
 const HANDOVERS_AT_ONCE_MAX: usize = 16;
 /// Pause between two rounds of transfers while this node still leads shards.
 const HANDOVER_WAIT: Duration = Duration::from_millis(50);
-/// Maximum number of transfers of one shard during a stop. The limit matters when a node of version 0.1.0 is stopping
-/// too. It does not report this, so it may receive the leadership and transfer it back.
+/// Maximum number of transfers of one shard during a stop. Another node may transfer the leadership back.
 const HANDOVERS_PER_SHARD_MAX: u32 = 3;
 /// How long an orderly stop waits for lagging replicas on other nodes.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(10);
@@ -248,7 +247,6 @@ impl Handover {
         let mut is_logged = false;
         while self.member.clock().now() < deadline {
             let others = peers.known().into_iter().filter(|&node| node != self.member.id() && peers.is_alive(node));
-            // Nodes of older releases do not know the question.
             let requests =
                 others.map(|node| async move { peers.ask_for(node, &question, NOTIFY_TIMEOUT).await.unwrap_or(0) });
             let needed = self.needed(question) + join_all(requests).await.into_iter().sum::<u32>();

@@ -223,7 +223,7 @@ async fn check_guests(host: &Host, directory: &Directory) -> bool {
     }
 
     if !dropped.is_empty()
-        && let Err(error) = retiring::end(host, directory, &dropped).await
+        && let Err(error) = retiring::end(host, &dropped).await
     {
         tracing::error!(%error, "cannot remove the guests of a dropped table; trying again");
     }

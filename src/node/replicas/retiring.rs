@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use trivet_base::catalog::Directory;
-use trivet_base::types::{Level, Result, ShardId, TableId};
+use trivet_base::types::{Result, ShardId, TableId};
 use trivet_shard::Shard;
 
 use super::hosting::Host;
@@ -51,11 +51,7 @@ impl Host {
 }
 
 /// Takes the next step to end these guests, whose tables were dropped. `guests::settle` then removes their data.
-pub async fn end(host: &Host, directory: &Directory, dropped: &[Arc<Shard>]) -> Result<()> {
-    if directory.level().level < Level::TRANSACTIONS {
-        return remove(host, &dropped.iter().map(|guest| guest.id()).collect::<Vec<_>>());
-    }
-
+pub async fn end(host: &Host, dropped: &[Arc<Shard>]) -> Result<()> {
     let deadline = host.member.clock().now() + ROUND_TIMEOUT;
     // After a failure, the next round tries again.
     join_all(dropped.iter().filter(|guest| guest.is_leader()).map(|guest| guest.retire(deadline))).await;

@@ -11,7 +11,7 @@ use std::time::Duration;
 use futures::future::join_all;
 use parking_lot::Mutex;
 use trivet_base::runtime::{Instant, sleep};
-use trivet_base::types::{Level, NodeId, Problem, ProblemCode};
+use trivet_base::types::{NodeId, Problem, ProblemCode};
 
 use super::ailments::{Ailment, BROKEN_LINK_AFTER, SLOW_DISK_AFTER, SLOW_SYNC, is_much_slower};
 use super::fitness::Fitness;
@@ -169,11 +169,6 @@ pub async fn run(fitness: Arc<Fitness>) {
         let mut link = Ailment::new(BROKEN_LINK_AFTER);
         loop {
             sleep(CHECK_INTERVAL).await;
-            // The balancer of an older release would hand the leaderships back.
-            if member.directory().level().level < Level::OWNERS {
-                continue;
-            }
-
             let own = fitness.vitals();
             let is_suspect = own.sync_time >= Some(SLOW_SYNC) || !own.unreached.is_empty() || own.gives_way;
             let others = if is_suspect { fitness.send_vitals(&own).await } else { Vec::new() };

@@ -9,7 +9,7 @@
 //! A moment in the first millisecond of 1970, such as version 0, means "the beginning" and passes this check.
 
 use trivet_base::catalog::{RowKey, TableEntry};
-use trivet_base::types::{Error, Level, ReadLevel, Reason, Request, RequestId, Result, TableId, Timestamp};
+use trivet_base::types::{Error, ReadLevel, Reason, Request, RequestId, Result, TableId, Timestamp};
 use trivet_shard::Shard;
 
 use super::copied_history::named_moments;
@@ -104,7 +104,7 @@ impl Router {
     /// Errors: `REQUEST_EXPIRED`.
     pub(super) fn check_request(&self, entry: &TableEntry, request: RequestId) -> Result<()> {
         let directory = self.member.directory();
-        let fences_since = directory.version(&RowKey::Level).filter(|_| directory.level().level >= Level::FENCES);
+        let fences_since = directory.version(&RowKey::Level);
         let replaced =
             directory.replaced_at(entry.descriptor.id).filter(|&at| fences_since.is_none_or(|since| at < since));
         if replaced.is_none_or(|at| at.millis() <= request.issued_ms || !self.member.clock().is_near(at)) {

@@ -10,7 +10,7 @@ use trivet_storage::budget::calls_percent;
 /// A response larger than this is replaced by an error. The limit is below that of a message, because a message can
 /// contain several responses.
 pub const ANSWER_BYTES_MAX: usize = trivet_wire::RESPONSE_BYTES_MAX - (2 << 20);
-/// Maximum size of the values that other nodes could send at once for one read. Nodes of 0.5 ignore its allowance.
+/// Maximum size of the values that other nodes could send at once for one read.
 const AT_ONCE_BYTES_MAX: usize = 4 * ANSWER_BYTES_MAX;
 
 /// The bytes that one read holds.

@@ -32,8 +32,8 @@ use trivet_base::keyspace::{ChangesCursor, Filter, Part};
 use trivet_base::read_allowance;
 use trivet_base::runtime::{Instant, timeout_at};
 use trivet_base::types::{
-    Answer, Change, ChangeKind, ChangesPage, ChangesRequest, Error, Header, Kind, Level, Position, Reason, Request,
-    Response, Result, ShardDescriptor, TableState, Timestamp, Versioned,
+    Answer, Change, ChangeKind, ChangesPage, ChangesRequest, Error, Header, Kind, Position, Reason, Request, Response,
+    Result, ShardDescriptor, TableState, Timestamp, Versioned,
 };
 use trivet_projection as projection;
 use trivet_shard::{ALL_STORED_VERSIONS, FollowRequest, Served, Shard};
@@ -93,10 +93,6 @@ impl Router {
         request: ChangesRequest,
         context: Context,
     ) -> Result<Answer<ChangesPage>> {
-        if request.until.is_some() {
-            self.member.directory().level().level.require(Level::LINKS, "changes up to a version")?;
-        }
-
         let layout = &entry.layout;
         let cursor = match &request.cursor {
             Some(bytes) => ChangesCursor::decode(bytes, layout, &request.bounds)?,

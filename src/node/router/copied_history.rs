@@ -8,9 +8,9 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::future::{BoxFuture, FutureExt};
-use trivet_base::catalog::{RowKey, TableEntry};
+use trivet_base::catalog::TableEntry;
 use trivet_base::types::{
-    Action, CopiedPeriod, Error, Level, MirrorCut, MirrorRow, Operation, ReadLevel, Reason, Request, Result, Timestamp,
+    Action, CopiedPeriod, Error, MirrorCut, MirrorRow, Operation, ReadLevel, Reason, Request, Result, Timestamp,
     is_mirrored,
 };
 
@@ -66,11 +66,7 @@ impl Router {
             return Ok(());
         }
 
-        // A runner of version 0.4.0 does not mark its cuts, but each of its cuts is the last version of a millisecond.
-        let level_since = self.member.directory().version(&RowKey::Level).unwrap_or_default();
-        let has_older_runner = !MirrorCut::is_marked(cut.local) && cut.local > level_since;
-        let may_be_cut = has_older_runner && at == at.end_of_millisecond();
-        if may_be_cut || self.may_read_between_cuts(entry, request, at, context).await? {
+        if self.may_read_between_cuts(entry, request, at, context).await? {
             return Ok(());
         }
 
@@ -89,9 +85,7 @@ impl Router {
         at: Timestamp,
         context: Context,
     ) -> Result<bool> {
-        // Below the feature level, a program may still read at a cut that version 0.4.0 has made.
-        let knows_cuts = self.member.directory().level().level >= Level::MIRROR_PROMISES;
-        if !knows_cuts || entry.descriptor.view.is_some() || !is_mirrored(&entry.descriptor.name) {
+        if entry.descriptor.view.is_some() || !is_mirrored(&entry.descriptor.name) {
             return Ok(true);
         }
 

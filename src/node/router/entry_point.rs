@@ -154,8 +154,7 @@ impl Router {
         request: &'a Request,
         context: Context,
     ) -> impl Future<Output = Result<Response>> + 'a {
-        // Convert the keys to the form in which the view stores them. Do this before the request is forwarded, because
-        // a node of an older release does not do it.
+        // Convert the keys to the form in which the view stores them.
         let is_view = entry.descriptor.view.is_some();
         let stored = || if is_view { of_view(request.clone()) } else { request.clone() };
 
@@ -420,12 +419,9 @@ impl Router {
                     value: version.value,
                     expires_ms: version.expires_ms,
                 });
-                Ok(Answer { header, body: page_of_history(rows.collect(), None, bytes_max) })
+                Ok(Answer { header, body: page_of_history(rows.collect(), bytes_max) })
             }
-            // A node of an older release sends all versions, regardless of their size, so truncate the page here.
-            Routed::There(Response::Page(Answer { header, body: Page { rows, cursor, .. } })) => {
-                Ok(Answer { header, body: page_of_history(rows, cursor, bytes_max) })
-            }
+            Routed::There(Response::Page(answer)) => Ok(answer),
             Routed::There(_) => Err(mismatched()),
         }
     }
@@ -485,20 +481,17 @@ pub(super) fn serves_sealed(entry: &TableEntry, shard: &Shard, level: ReadLevel)
 
 /// Ends the page after the version at which the total size of the values reaches `bytes_max`. The cursor of a truncated
 /// page is the version before which the next page starts.
-fn page_of_history(mut rows: Vec<Row>, cursor: Option<Bytes>, bytes_max: usize) -> Page {
+fn page_of_history(mut rows: Vec<Row>, bytes_max: usize) -> Page {
     let mut bytes = 0;
     let full = rows.iter().position(|row| {
         bytes += row.value.as_ref().map_or(0, Bytes::len);
         bytes >= bytes_max
     });
 
-    let cursor = match full {
-        Some(last) => {
-            rows.truncate(last + 1);
-            Some(Bytes::from(rows[last].timestamp.to_string()))
-        }
-        None => cursor,
-    };
+    let cursor = full.map(|last| {
+        rows.truncate(last + 1);
+        Bytes::from(rows[last].timestamp.to_string())
+    });
     Page { count: rows.len() as u64, rows, cursor, ..Page::default() }
 }
 

@@ -13,8 +13,8 @@ use std::time::Duration;
 use trivet_base::catalog::TableEntry;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{
-    Answer, Claim, ClaimedShard, Error, Feed, Level, LinkId, Reason, Request, RequestId, Response, Result,
-    ShardDescriptor, Timestamp, is_mirrored,
+    Answer, Claim, ClaimedShard, Error, Feed, LinkId, Reason, Request, RequestId, Response, Result, ShardDescriptor,
+    Timestamp, is_mirrored,
 };
 use trivet_shard::Shard;
 
@@ -85,8 +85,6 @@ impl Router {
             for (key, _) in &mut encoded.rows {
                 *key = entry.layout.encode(key);
             }
-            // Replicas of older releases would not store the cut.
-            encoded.cut.take_if(|_| self.member.directory().level().level < Level::VIEW_CUTS);
 
             let proposed = self.member.clock().now();
             let mut served = shard.feed(descriptor.epoch, encoded, context.deadline).await?;
@@ -133,7 +131,6 @@ impl Router {
         let lasts = if fed_at().is_some() { CONFIRMATION_LASTS } else { Duration::ZERO };
         self.catalog.confirm(&self.member, lasts, context.deadline).await?;
 
-        self.member.directory().level().level.require(Level::LINKS, "links")?;
         fed_at().ok_or_else(|| {
             let table = &entry.descriptor.name;
             let mut text =

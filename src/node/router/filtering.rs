@@ -2,13 +2,13 @@
 //!
 //! The first page has the warnings that follow from a view's definition. The others follow from the rows of the whole
 //! scan, so the cursor carries the [`Evidence`] from page to page and from node to node. A cursor without evidence means
-//! that no doubt is left. So a filter that works has ordinary cursors, and nodes of 0.5 never cause a false warning.
+//! that no doubt is left. So a filter that works has ordinary cursors.
 
 use bytes::Bytes;
 use trivet_base::catalog::TableEntry;
 use trivet_base::document::{Evidence, RowFilter};
 use trivet_base::keyspace::CursorEvidence;
-use trivet_base::types::{Error, FieldTest, Level, Page, Result, ScanRequest, TableId};
+use trivet_base::types::{Error, FieldTest, Page, Result, ScanRequest, TableId};
 use trivet_projection::{RowShape, sort_text};
 
 use super::entry_point::Router;
@@ -18,8 +18,6 @@ pub(super) struct PageFilter<'a> {
     tests: &'a [FieldTest],
     filter: RowFilter<'a>,
     evidence: Evidence,
-    /// Whether all nodes read cursors with evidence.
-    extends_cursors: bool,
     /// The warnings from the view's definition, if this is the first page.
     warnings: Vec<String>,
 }
@@ -41,23 +39,15 @@ impl Router {
 
         let format = entry.descriptor.view.is_some().then(|| self.view_format(entry)).transpose()?;
         let view = format.as_ref().map(|format| (entry.descriptor.name.as_str(), &format.rows));
-        Ok(Some(Box::new(PageFilter::new(scan, view, self.member.directory().level().level)?)))
+        Ok(Some(Box::new(PageFilter::new(scan, view)?)))
     }
 }
 
 impl<'a> PageFilter<'a> {
-    /// `view` is the name and the shape of the scanned view, and `level` the feature level of the cluster.
-    pub(super) fn new(scan: &'a ScanRequest, view: Option<(&str, &RowShape)>, level: Level) -> Result<PageFilter<'a>> {
+    /// `view` is the name and the shape of the scanned view.
+    pub(super) fn new(scan: &'a ScanRequest, view: Option<(&str, &RowShape)>) -> Result<PageFilter<'a>> {
         let tests = scan.bounds.tests();
-        level.require(Level::FILTERS, "filters")?;
-        if tests.iter().any(FieldTest::has_list) {
-            level.require(Level::LIST_FILTERS, "filters with `in`")?;
-        }
-
-        // All nodes must select the same rows, because any of them can serve a page.
-        let all_nodes_are_new = level >= Level::LIST_FILTERS;
-        let filter = RowFilter::new(tests, sort_text)?;
-        let mut filter = if all_nodes_are_new { filter } else { filter.without_lists() };
+        let mut filter = RowFilter::new(tests, sort_text)?;
 
         let mut evidence = scan.cursor.as_ref().map_or_else(Evidence::default, |cursor| {
             CursorEvidence::in_cursor(cursor, tests).map_or_else(Evidence::settled, Evidence::from_bytes)
@@ -73,7 +63,7 @@ impl<'a> PageFilter<'a> {
                 }
             }
         }
-        Ok(PageFilter { tests, filter, evidence, extends_cursors: all_nodes_are_new, warnings })
+        Ok(PageFilter { tests, filter, evidence, warnings })
     }
 
     /// Whether a row within the bounds of the scan passes.
@@ -83,7 +73,7 @@ impl<'a> PageFilter<'a> {
 
     /// Adds the evidence to a cursor, while a test is in doubt.
     pub(super) fn extend(&self, cursor: Bytes) -> Bytes {
-        if !self.extends_cursors || self.evidence.is_settled(&self.filter) {
+        if self.evidence.is_settled(&self.filter) {
             return cursor;
         }
         CursorEvidence::new(self.tests, self.evidence.to_bytes()).add_to(&cursor)
@@ -93,7 +83,6 @@ impl<'a> PageFilter<'a> {
     /// received the evidence of this one.
     pub(super) fn add_warnings(&self, page: &mut Page, is_own: bool) {
         let mut warnings = self.warnings.clone();
-        warnings.extend(self.evidence.skipped_lists(&self.filter));
         warnings.extend(self.evidence.surprises(&self.filter));
         warnings.append(&mut page.warnings);
         if is_own {
@@ -130,11 +119,11 @@ mod tests {
     }
 
     /// The pages of a scan that examines one of these rows for each page.
-    fn pages(tests: &[&str], rows: &[&str], level: Level) -> Vec<Page> {
+    fn pages(tests: &[&str], rows: &[&str]) -> Vec<Page> {
         let mut pages: Vec<Page> = Vec::new();
         for row in rows {
             let scan = scan(tests, pages.last().and_then(|page| page.cursor.clone()));
-            let mut filter = PageFilter::new(&scan, None, level).expect("a filter");
+            let mut filter = PageFilter::new(&scan, None).expect("a filter");
             let count = filter.passes(row.as_bytes()).into();
             let cursor = (pages.len() + 1 < rows.len()).then(|| filter.extend("position".into()));
             let mut page = Page { count, cursor, ..Page::default() };
@@ -151,18 +140,17 @@ mod tests {
     #[test]
     fn a_doubt_becomes_a_warning_only_if_no_page_disproves_it() {
         let rows = ["{}", r#"{"a": 1}"#, "{}"];
-        let disproved = pages(&["a = 1"], &rows, Level::NEWEST);
+        let disproved = pages(&["a = 1"], &rows);
         assert_eq!(warning_counts(&disproved), [(0, 1), (0, 0), (0, 0)]);
         assert_eq!(disproved[1].cursor, Some("position".into()));
-        assert_eq!(warning_counts(&pages(&["a > x", "a < y"], &rows, Level::NEWEST)), [(0, 1), (0, 1), (1, 0)]);
+        assert_eq!(warning_counts(&pages(&["a > x", "a < y"], &rows)), [(0, 1), (0, 1), (1, 0)]);
     }
 
     #[test]
     fn a_test_that_treats_a_row_unlike_sql_warns_unless_another_test_excludes_the_row() {
         let rows = [r#"{"a": "x"}"#, r#"{"a": null}"#, "{}"];
-        let warned = |tests: &[&str]| -> Vec<usize> {
-            pages(tests, &rows, Level::NEWEST).iter().map(|page| page.warnings.len()).collect()
-        };
+        let warned =
+            |tests: &[&str]| -> Vec<usize> { pages(tests, &rows).iter().map(|page| page.warnings.len()).collect() };
         assert_eq!(warned(&["a != y"]), [0, 1, 1]);
         assert_eq!(warned(&["a not in y,z"]), [0, 1, 1]);
         assert_eq!(warned(&["a != null"]), [0, 0, 1]);
@@ -177,22 +165,11 @@ mod tests {
             (["items.n = 1", "items.n = 9"], 0),
             (["items.n = 1", "items.n != 2"], 0),
         ] {
-            let found = pages(&tests, &list, Level::NEWEST);
+            let found = pages(&tests, &list);
             assert_eq!((found[0].count, found[0].warnings.len()), (1, warnings), "{tests:?}");
         }
 
-        let flags = pages(&["deleted != true"], &[r#"{"deleted": true}"#, "{}"], Level::NEWEST);
+        let flags = pages(&["deleted != true"], &[r#"{"deleted": true}"#, "{}"]);
         assert_eq!(warning_counts(&flags), [(0, 0), (0, 0)]);
-    }
-
-    #[test]
-    fn below_level_5_filters_and_cursors_are_those_of_older_nodes() {
-        let found = pages(&["tags = a"], &["{}", r#"{"tags": ["a"]}"#, "{}"], Level::FILTERS);
-        assert_eq!(found[0].cursor, Some("position".into()));
-        assert_eq!((found[1].count, warning_counts(&found)), (0, vec![(0, 1), (1, 0), (0, 0)]));
-        assert!(found[1].warnings[0].contains("trivet cluster upgrade"), "{found:?}");
-
-        let refusal = PageFilter::new(&scan(&["a in 1,2"], None), None, Level::FILTERS).err().expect("a refusal");
-        assert!(refusal.message.contains("trivet cluster upgrade"), "{refusal}");
     }
 }

@@ -308,7 +308,7 @@ impl Freshness {
         upto: Timestamp,
     ) -> bool {
         let mut applied = shard.applied();
-        let has_spans = has_quiet_spans(&self.member.directory(), entry);
+        let has_spans = has_quiet_spans(entry);
         let mut is_complete = spans.share_with(proof);
         let mut collecting = None;
 
@@ -465,7 +465,7 @@ impl Freshness {
         }
 
         // This flag hurries all views of a source. A request for quiet spans hurries only its own.
-        let awaited = hurries_workers && !has_quiet_spans(&directory, entry);
+        let awaited = hurries_workers && !has_quiet_spans(entry);
         let versions = SourceVersions::request_within(&self.member, entry, slots, awaited).await?;
         let proof = versions.into_proof(requested_at, self.member.clock().now());
 

@@ -13,7 +13,7 @@ use super::source_cuts::SourceCuts;
 
 /// How long a new view waits for a link that is not paused, and has no cut. The link may have no runner.
 const FIRST_CUT_WAIT_MS: u64 = 5_000;
-/// A runner knows of a view after this time, and then sends no mark without a cut. Only version 0.4 takes no cuts.
+/// A runner knows of a view after this time, and then sends no mark without a cut.
 const VIEW_KNOWN_AFTER_MS: u64 = 2_000;
 
 /// A table of a view, with the answers of its shards.

@@ -59,13 +59,13 @@ pub struct NewestAnswer {
     /// The fence of the shard, if it has one. A view of the shard's table may have lost its name since that revision.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fence: Option<Timestamp>,
-    /// The version of the last write up to `at`. Nodes up to 0.4.0 send none.
+    /// The version of the last write up to `at`.
     #[serde(default)]
     pub written: Option<Timestamp>,
     /// The cut of the link that feeds the shard, if it is readable. It has all changes that the source age promises.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub link_cut: Option<Timestamp>,
-    /// The mark of the shard, or zero if it has none. `None` unless its link has fed it. Nodes up to 0.5.0 send none.
+    /// The mark of the shard, or zero if it has none. `None` unless its link has fed it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub link_mark: Option<Timestamp>,
     /// What a local read needs, if the shard has local views.

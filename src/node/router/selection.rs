@@ -156,7 +156,7 @@ impl<'a> PageSelection<'a> {
 
 #[cfg(test)]
 mod tests {
-    use trivet_base::types::{Level, Partitioning, ScanBounds, TableId, Timestamp};
+    use trivet_base::types::{Partitioning, ScanBounds, TableId, Timestamp};
     use trivet_storage::mvcc::Version;
 
     use super::*;
@@ -168,7 +168,7 @@ mod tests {
         let rows_that_fit = limits.page_bytes_max / value.len();
         let row = (layout.encode(key), Version { timestamp: Timestamp(1), value: Some(value), expires_ms: None });
         let scan = ScanRequest { bounds, rows_max: 1, ..ScanRequest::default() };
-        let filter = PageFilter::new(&scan, None, Level::NEWEST).expect("a filter");
+        let filter = PageFilter::new(&scan, None).expect("a filter");
         let mut selection = PageSelection::new(&scan, &layout, None, Some(Box::new(filter)), true, &limits);
 
         let mut page = Page::default();

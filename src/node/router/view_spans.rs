@@ -8,10 +8,10 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::join_all;
 use parking_lot::Mutex;
-use trivet_base::catalog::{Directory, TableEntry};
+use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::{KeyRange, Watermark};
 use trivet_base::runtime::{Instant, sleep, timeout};
-use trivet_base::types::{Level, NodeId, ReplicaRole, ShardDescriptor, TableId, Timestamp};
+use trivet_base::types::{NodeId, ReplicaRole, ShardDescriptor, TableId, Timestamp};
 
 use super::source_age::SourceAge;
 use super::view_proofs::{Proof, ProofPurpose, SpansBySource};
@@ -31,9 +31,8 @@ const MEASURED_SPANS_AGE_MAX: Duration = Duration::from_secs(1);
 type MissingSpans = (Arc<ShardDescriptor>, Timestamp);
 
 /// Whether the workers of this view may publish quiet spans in place of updates.
-pub(crate) fn has_quiet_spans(directory: &Directory, view: &TableEntry) -> bool {
-    let is_running = view.descriptor.view.as_ref().is_some_and(|view| view.ready && !view.paused && !view.has_cuts());
-    is_running && directory.level().level >= Level::QUIET_SPANS
+pub(crate) fn has_quiet_spans(view: &TableEntry) -> bool {
+    view.descriptor.view.as_ref().is_some_and(|view| view.ready && !view.paused && !view.has_cuts())
 }
 
 /// Those of these versions of a source whose effects the sections of a view may lack.
@@ -92,7 +91,7 @@ impl SpanCollector {
 
     /// Makes one attempt to give a proof its spans. Without them, it shows a greater age than the real one.
     pub async fn measure(&self, member: &Member, view: &TableEntry, proof: &Proof) {
-        if !has_quiet_spans(&member.directory(), view) {
+        if !has_quiet_spans(view) {
             return;
         }
 

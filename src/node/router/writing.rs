@@ -29,10 +29,6 @@ impl Router {
         context: Context,
     ) -> Result<Answer<Outcome>> {
         entry.descriptor.check_writable()?;
-        if write.level() > Level::FIRST {
-            let feature = "patches, conditions on fields, bounds and changes of a time to live";
-            self.member.directory().level().level.require(Level::TRANSACTIONS, feature)?;
-        }
 
         // Compare tags or groups, not shards: a batch that works today must also work after any split.
         let layout = &entry.layout;
@@ -56,7 +52,7 @@ impl Router {
 
             let mut command = Command::of(descriptor.epoch, write.clone());
             command.settings.unfed_at = Some(unfed_at);
-            command.settings.limits_work = self.limits_work(write);
+            command.settings.limits_work = limits_work(write);
             for condition in &mut command.write.conditions {
                 condition.key = layout.encode(&condition.key);
             }
@@ -121,7 +117,7 @@ impl Router {
             self.admit(table(name), action, || Timestamp::MAX, &mut command.settings)?;
             command.write.operations.push(Operation { key: table(name).layout.encode(key), action: action.clone() });
         }
-        command.settings.limits_work = self.limits_work(&command.write);
+        command.settings.limits_work = limits_work(&command.write);
 
         let command = &command;
         let tables = &tables;
@@ -184,20 +180,9 @@ impl Router {
         match action {
             Action::Rollback { to } => self.check_moment(entry, newest(), *to)?,
             Action::Patch { .. } => settings.value_bytes_max = self.limits.value_bytes_max,
-            Action::Replace { .. } => {
-                self.member.directory().level().level.require(Level::REPLACING, "replacements of values")?
-            }
             _ => {}
         }
         Ok(())
-    }
-
-    /// The value of [`WriteSettings::limits_work`]. Plain puts read no stored value, so their log entries omit the
-    /// flag.
-    fn limits_work(&self, write: &Write) -> bool {
-        let is_put = |operation: &Operation| matches!(operation.action, Action::Put { .. });
-        let reads = !write.conditions.is_empty() || !write.operations.iter().all(is_put);
-        reads && self.member.directory().level().level >= Level::WORK_LIMITS
     }
 
     fn written(&self, routed: Routed<Outcome>) -> Result<Answer<Outcome>> {
@@ -213,7 +198,7 @@ impl Router {
     /// Waits until the transactions have ended that are prepared in the shard of a key. The shard's newest version then
     /// covers every acknowledged transaction.
     pub async fn await_transactions(&self, table: &str, key: &Bytes, deadline: Instant) -> Result<()> {
-        while self.member.directory().level().level >= Level::TRANSACTIONS {
+        loop {
             let entry = self.table(table, deadline).await?;
             let shard = entry.shards.locate(&entry.layout.encode(key));
             match newest_of_shards(&self.member, std::iter::once(shard), false).await {
@@ -221,8 +206,12 @@ impl Router {
                 ended => return ended.map(|_| ()),
             }
         }
-        Ok(())
     }
+}
+/// The value of [`WriteSettings::limits_work`]. Plain puts read no stored value, so their log entries omit the flag.
+fn limits_work(write: &Write) -> bool {
+    let is_put = |operation: &Operation| matches!(operation.action, Action::Put { .. });
+    !write.conditions.is_empty() || !write.operations.iter().all(is_put)
 }
 
 fn empty() -> Error {

@@ -217,7 +217,7 @@ impl ActiveRule {
             };
         }
 
-        if self.small_limit().is_some() && counters.exact.are_supported() {
+        if self.small_limit().is_some() {
             return Ok(counters.exact.take(self.claim(limit, call, key)).await);
         }
         Ok(counters.quotas.count(&self.quota_claim(limit, call, key), call.now))

@@ -7,14 +7,14 @@
 //! both have missed calls, as on the small side of a partition, they admit up to the whole limit again. A call never
 //! fails because a node is down.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
 use quick_cache::unsync::Cache;
 use trivet_base::runtime::{Instant, sleep, spawn};
-use trivet_base::types::{Error, NodeId, Reason, Result};
+use trivet_base::types::{NodeId, Reason, Result};
 
 use super::tally::{Counted, ExactClaim, Tally};
 use crate::membership::Member;
@@ -48,21 +48,6 @@ impl Question for CountAsk {
     type Answer = Counted;
 }
 
-/// Why a node is not asked.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum SkipCause {
-    /// It does not respond.
-    Silent,
-    /// Its release does not know the request.
-    OlderRelease,
-}
-
-impl SkipCause {
-    fn after(error: &Error) -> SkipCause {
-        if error.reason == Reason::InvalidRequest { SkipCause::OlderRelease } else { SkipCause::Silent }
-    }
-}
-
 /// The last refusal of a limit.
 #[derive(Clone, Copy)]
 struct RecentRefusal {
@@ -77,7 +62,7 @@ pub struct ExactLimits {
     member: Arc<Member>,
     tally: Tally,
     /// Each of these nodes has one task that probes it.
-    skipped: Mutex<BTreeMap<NodeId, SkipCause>>,
+    skipped: Mutex<BTreeSet<NodeId>>,
     refusals: Mutex<Cache<u64, RecentRefusal>>,
 }
 
@@ -86,12 +71,6 @@ impl ExactLimits {
     pub fn new(member: Arc<Member>) -> Arc<ExactLimits> {
         let refusals = Mutex::new(Cache::new(REFUSALS_MAX));
         Arc::new(ExactLimits { member, tally: Tally::default(), skipped: Mutex::default(), refusals })
-    }
-
-    /// Whether all nodes count exactly, as far as this one knows. Nodes of older releases only compare their counts,
-    /// so all others must do the same.
-    pub fn are_supported(&self) -> bool {
-        !self.skipped.lock().values().any(|skipped| *skipped == SkipCause::OlderRelease)
     }
 
     /// Answers a node, which may be this one.
@@ -158,7 +137,7 @@ impl ExactLimits {
         if node == self.member.id() {
             return Some(self.answer(question));
         }
-        if self.skipped.lock().contains_key(&node) {
+        if self.skipped.lock().contains(&node) {
             return None;
         }
 
@@ -167,9 +146,7 @@ impl ExactLimits {
             Err(error) if error.reason == Reason::NotReady => self.send(node, question).await,
             answer => answer,
         };
-        if let Err(error) = &answer
-            && self.skipped.lock().insert(node, SkipCause::after(error)).is_none()
-        {
+        if answer.is_err() && self.skipped.lock().insert(node) {
             let limits = self.clone();
             spawn(async move { limits.member.life().run_until_stopping(limits.probe(node)).await });
         }
@@ -182,9 +159,7 @@ impl ExactLimits {
 
     /// Skips a node until it responds or leaves the cluster.
     async fn probe(&self, node: NodeId) {
-        while self.member.directory().node(node).is_some() {
-            let Err(error) = self.send(node, CountAsk::Probe).await else { break };
-            self.skipped.lock().insert(node, SkipCause::after(&error));
+        while self.member.directory().node(node).is_some() && self.send(node, CountAsk::Probe).await.is_err() {
             sleep(PROBE_EVERY).await;
         }
         self.skipped.lock().remove(&node);

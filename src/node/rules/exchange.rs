@@ -67,7 +67,7 @@ async fn compare(rules: &Rules, demands: Vec<(Quota, Demand)>) {
     });
     let answers = join_all(asked).await;
 
-    // A node of a release without rules responds, too: it does not know the question.
+    // A node that refuses the request is reachable too.
     let is_silence = |error: &Error| matches!(error.reason, Reason::NotReady | Reason::DeadlineExceeded);
     let reached = answers.iter().filter(|(_, answer)| !answer.as_ref().is_err_and(is_silence)).count();
     rules.counters.quotas.set_isolated(2 * (reached + 1) <= others.len() + 1);

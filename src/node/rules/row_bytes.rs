@@ -36,7 +36,7 @@ pub struct RowBytesAsk {
     pub tables: BTreeSet<TableId>,
     /// The tables that refuse writes because of a quota. Their deletions should count soon.
     pub full: BTreeSet<TableId>,
-    /// Asks for the bytes of the old versions instead. Nodes know this from feature level 5.
+    /// Asks for the bytes of the old versions instead.
     #[serde(default)]
     pub of_history: bool,
 }

@@ -25,7 +25,6 @@ pub use call_counts::CallCounts;
 use parking_lot::Mutex;
 pub use partners::{PartnersAsk, TablePair};
 pub(crate) use sweeper::CommitRecordAsk;
-pub use sweeper::HostsKeyAsk;
 use trivet_shard::transactions::KeyAdmission;
 
 use crate::membership::Member;

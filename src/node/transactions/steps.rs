@@ -5,7 +5,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::join_all;
 use trivet_base::runtime::{Attempts, Instant, timeout_at};
-use trivet_base::types::{Error, Level, NodeId, Outcome, Reason, Result, ShardDescriptor, ShardId, Timestamp};
+use trivet_base::types::{Error, NodeId, Outcome, Reason, Result, ShardDescriptor, ShardId, Timestamp};
 use trivet_shard::transactions::{Attempt, TransactionStep, decode_answer, encode_answer};
 use trivet_shard::{Command, Shard};
 
@@ -109,10 +109,7 @@ impl Transactions {
         let asked = self.retry_ending(|deadline| async move {
             let directory = self.member.directory();
             if directory.is_dropped(parts::table_of(&attempt.anchor)) {
-                if directory.level().level >= Level::FENCES {
-                    return Ok(self.find_commit(attempt).await);
-                }
-                return self.check_gone(&attempt.anchor).await.map(|()| None);
+                return Ok(self.find_commit(attempt).await);
             }
 
             let step = Command::of_step(TransactionStep::Resolve(attempt.clone()));

@@ -4,20 +4,19 @@
 //!
 //! A dropped table can no longer answer for its attempts. Its shards have delivered their commit records behind their
 //! fence. After a drop without a fence, each replica delivers them itself, and is removed only afterwards. So a
-//! remaining lock is released if no node that responds has a commit record for it. Below feature level 4, where no drop
-//! has a fence, the lock stays until no node stores the coordinator's key.
+//! remaining lock is released if no node that responds has a commit record for it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures::future::{BoxFuture, FutureExt, join_all, try_join_all};
+use futures::future::{BoxFuture, FutureExt, join_all};
 use futures::stream::{FuturesUnordered, StreamExt};
 use trivet_base::runtime::{Instant, sleep};
-use trivet_base::types::{Error, Reason, Result, ShardId, Timestamp};
+use trivet_base::types::{Result, ShardId, Timestamp};
 use trivet_shard::transactions::{Attempt, TransactionStep};
-use trivet_shard::{Command, Shard, other_owner};
+use trivet_shard::{Command, Shard};
 
 use super::{Transactions, metrics, parts};
 use crate::peers::ask::{ASK_TIMEOUT, Question};
@@ -32,17 +31,6 @@ const STUCK_AFTER: Duration = Duration::from_secs(5);
 const COMMIT_RECORD_TIMEOUT: Duration = Duration::from_secs(1);
 /// Maximum number of attempts that the sweeper works on at a time.
 const CHORES_MAX: usize = 1_024;
-
-/// Asks a node whether it still stores an encoded key of a dropped table.
-#[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
-pub struct HostsKeyAsk {
-    key: Vec<u8>,
-}
-
-impl Question for HostsKeyAsk {
-    const KIND: &'static str = "hosts_key";
-    type Answer = bool;
-}
 
 /// Asks a node for the version of an attempt, if one of its replicas still has the commit record.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
@@ -164,7 +152,7 @@ impl Transactions {
         let name = |table| directory.descriptor(table).map_or("a dropped table", |row| row.name.as_str());
         let cause = match parts::locate(&directory, &attempt.anchor) {
             Ok(coordinator) => format!("shard {} of {}, which must answer", coordinator.id.0, name(coordinator.table)),
-            Err(_) => "a dropped table, which every node must remove first".to_owned(),
+            Err(_) => "the commit record of a dropped table".to_owned(),
         };
 
         format!(
@@ -188,23 +176,5 @@ impl Transactions {
         let attempt = Attempt { anchor: question.anchor.into(), nonce: question.nonce, ..Attempt::default() };
         let replicas = self.member.replicas().of_tables();
         replicas.iter().find_map(|shard| Some(shard.state().pending.decision(&attempt)?.version))
-    }
-
-    /// Checks that no node stores this encoded key of a dropped table any more.
-    pub(super) async fn check_gone(&self, key: &Bytes) -> Result<()> {
-        let nodes: Vec<_> = self.member.directory().nodes().map(|row| row.id).collect();
-        let question = HostsKeyAsk { key: key.to_vec() };
-        let hosts = try_join_all(nodes.into_iter().map(|node| self.member.peers().ask(node, &question))).await?;
-        if hosts.contains(&true) {
-            return Err(Error::new(Reason::Conflict, "a node still stores the dropped table of a transaction"));
-        }
-        Ok(())
-    }
-
-    /// Answers a [`HostsKeyAsk`].
-    pub fn hosts_key(&self, HostsKeyAsk { key }: HostsKeyAsk) -> Result<bool> {
-        let start = Bytes::from(key.clone());
-        let end = Bytes::from([&key[..], &[0]].concat());
-        Ok(other_owner(&**self.member.engine(), ShardId::SYSTEM, &start, &end)?.is_some())
     }
 }

@@ -100,7 +100,7 @@ impl Censuses {
             directory.nodes().map(|row| row.id).filter(|&node| node == self.member.id() || self.member.is_alive(node));
         let asked = living.map(|node| self.member.peers().ask_for(node, &question, time + ASK_TIMEOUT));
 
-        // Nodes of older releases do not know this request. A shard without an answer makes the result incomplete.
+        // A shard without an answer makes the result incomplete.
         let reported = join_all(asked).await.into_iter().filter_map(Result::<Vec<ShardCensus>>::ok).flatten();
         let mut reported: HashMap<(TableId, TableId, ShardId), ShardCensus> =
             reported.map(|found| ((found.view, found.source, found.shard), found)).collect();

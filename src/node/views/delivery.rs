@@ -13,7 +13,7 @@ use bytes::Bytes;
 use futures::future::join_all;
 use trivet_base::keyspace::KeyRange;
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::types::{Level, Position, Result, TableId, Timestamp};
+use trivet_base::types::{Position, Result, TableId, Timestamp};
 use trivet_shard::{ViewCommand, ViewUpdate};
 
 use super::feed::{LostRange, ViewFeed};
@@ -136,7 +136,7 @@ impl ViewWorker {
         let is_between_versions =
             feed.position.after > Timestamp::ZERO && feed.position.step.is_none() && to.step.is_none();
 
-        has_quiet_spans(&directory, &self.entry) && keeps_history && is_between_versions && feed.source == self.range
+        has_quiet_spans(&self.entry) && keeps_history && is_between_versions && feed.source == self.range
     }
 
     /// Sends one update, and returns whether it was applied.
@@ -175,7 +175,7 @@ pub(super) async fn store_watermarks(maintenance: Arc<Maintenance>, view: TableI
     let Some(entry) = directory.table(view).cloned() else { return };
 
     // The next worker of a running view continues at the mark.
-    if directory.level().level >= Level::DELIVERY_MARKS && has_quiet_spans(&directory, &entry) {
+    if has_quiet_spans(&entry) {
         return;
     }
 

@@ -8,7 +8,7 @@ use std::time::Duration;
 use trivet_base::keyspace::Part;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, spawn};
-use trivet_base::types::{Epoch, Level, Position, Timestamp};
+use trivet_base::types::{Epoch, Position, Timestamp};
 use trivet_shard::MarkCommand;
 
 use super::feed::ViewFeed;
@@ -33,8 +33,7 @@ impl ViewWorker {
     /// Whether skipped ranges may keep their old positions.
     pub(super) fn relies_on_marks(&self) -> bool {
         let member = &self.maintenance.member;
-        member.directory().level().level >= Level::DELIVERY_MARKS
-            && self.marks.lock().held_back.is_none_or(|since| member.clock().now() < since + HELD_BACK_MAX)
+        self.marks.lock().held_back.is_none_or(|since| member.clock().now() < since + HELD_BACK_MAX)
     }
 
     /// Proposes a mark if one is due. The `feeds` have all ranges of the view, except the lost ones.
@@ -61,7 +60,7 @@ impl ViewWorker {
         }
     }
 
-    /// Returns false if the shard has this mark already, or cannot store marks yet.
+    /// Returns false if the shard has this mark already.
     fn propose_mark(&self, epoch: Epoch, delivered: Timestamp) -> bool {
         let member = &self.maintenance.member;
         let directory = member.directory();
@@ -72,7 +71,7 @@ impl ViewWorker {
         let (start, end) = self.range.bounds();
         let just_before = Part { start, end, position: Some(Position::after(delivered.previous())) };
         let is_stored = stored.ahead_of(view, recovery_ms, just_before).iter().all(|(_, mark)| mark.is_some());
-        if is_stored || directory.level().level < Level::DELIVERY_MARKS {
+        if is_stored {
             return false;
         }
 

@@ -23,7 +23,7 @@ impl Question for PinAsk {
 impl PinAsk {
     /// Sends the request to all nodes, because followers may become leaders.
     pub(super) async fn send_to_all(&self, member: &Member) {
-        // A node up to 0.4.0 refuses the request. Its shards then keep only their usual history.
+        // The shards of a node that does not answer keep only their usual history.
         join_all(member.directory().nodes().map(|row| member.peers().ask(row.id, self))).await;
     }
 

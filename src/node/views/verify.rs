@@ -45,7 +45,7 @@ use crate::router::{Freshness, Routing, has_quiet_spans};
 
 /// How long a comparison waits for the updates that are on their way to the view.
 const UPDATES_WAIT: Duration = Duration::from_millis(500);
-/// How long a caller waits for a comparison that shows no progress. Nodes up to 0.4.0 show none, and stop by then.
+/// How long a caller waits for a comparison that shows no progress.
 pub const VERIFY_TIMEOUT: Duration = Duration::from_secs(600);
 /// Number of buckets in the checksums of all compared shards together.
 const BUCKETS: usize = 1 << 16;
@@ -154,7 +154,7 @@ pub struct ShardChecks {
     /// The sum over all shards.
     #[serde(flatten)]
     pub all: ViewCheck,
-    /// The result of each shard. Nodes up to 0.4.0 send none.
+    /// The result of each shard.
     #[serde(default)]
     pub shards: Vec<(ShardId, ViewCheck)>,
 }
@@ -372,9 +372,8 @@ impl Comparison {
 
     async fn newest_moments(&self, view: Option<&Arc<TableEntry>>, shards: &[Arc<Shard>]) -> Result<Vec<ShardMoment>> {
         // A change without effects can still add or remove a bad document, so the comparison must include it.
-        let directory = self.member.directory();
         let freshness = Freshness::new(self.member.clone());
-        let proof = match view.filter(|view| has_quiet_spans(&directory, view)) {
+        let proof = match view.filter(|view| has_quiet_spans(view)) {
             Some(view) => timeout(ASK_TIMEOUT, Box::pin(freshness.measure(view))).await.and_then(Result::ok),
             None => None,
         };

@@ -38,7 +38,7 @@ use parking_lot::Mutex;
 use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::{KeyRange, Layout};
 use trivet_base::runtime::{Instant, random_u64, sleep, sleep_until, yield_now};
-use trivet_base::types::{Epoch, Error, Level, Position, Reason, Result, TableId, Timestamp};
+use trivet_base::types::{Epoch, Error, Position, Reason, Result, TableId, Timestamp};
 use trivet_client::bulk::is_history_gone;
 use trivet_projection::BadDocuments;
 use trivet_shard::Shard;
@@ -193,7 +193,7 @@ pub(super) async fn run(
 async fn pass_creation(member: &Member, shard: &Shard) -> Result<()> {
     let directory = member.directory();
     let state = shard.state();
-    if state.last_timestamp > Timestamp::ZERO || directory.level().level < Level::DELIVERY_MARKS {
+    if state.last_timestamp > Timestamp::ZERO {
         return Ok(());
     }
     shard.pass(directory.created(state.table), member.clock().now() + ASK_TIMEOUT).await

@@ -70,7 +70,6 @@ impl<'a> RowWrite<'a> {
         })?;
 
         let action = match (at_least.map(|min| min.0), at_most.map(|max| max.0), ttl_ms) {
-            // This form needs no feature level.
             (None, None, None) => Action::Increment(by),
             (min, max, ttl_ms) => Action::Add(v1::Add { delta: by, min, max, ttl_ms }),
         };

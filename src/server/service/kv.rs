@@ -9,10 +9,10 @@ use prost::Message;
 use tonic::metadata::MetadataMap;
 use tonic::{Extensions, Request, Response, Status, Streaming};
 use trivet_base::runtime::{self, Instant};
-use trivet_base::types::{self, Answer, BoundedIncrement, Class, Error, Rank, Read, ReadLevel, Reason, ScanRequest};
+use trivet_base::types::{self, Class, Error, Rank, Reason, ScanRequest};
 use trivet_node::router::Context;
 use trivet_wire::proto::v1::{self, kv_server};
-use trivet_wire::{Question, error_of_status, max_source_age, name_failed_operation, to_status};
+use trivet_wire::{Question, max_source_age, name_failed_operation, to_status};
 
 use super::edge::{Edge, stopping_error};
 use super::follow::ChangeStream;
@@ -216,34 +216,7 @@ impl kv_server::Kv for Kv {
         &self,
         request: Request<v1::IncrementAtLeastRequest>,
     ) -> Result<Response<v1::WriteResponse>, Status> {
-        let v1::IncrementAtLeastRequest { table, key, delta, min, .. } = request.get_ref().clone();
-        let timeout = deadline::granted(deadline::requested(request.metadata()));
-        let deadline = self.edge.clock().now() + timeout;
-        let refusal = match self.unary::<_, v1::WriteResponse>(Method::Increment, request).await {
-            Ok(mut answer) => {
-                // Only the first integer is the sum. The operations that check the lower bound return integers too, but
-                // the client does not need them.
-                answer.get_mut().integers.truncate(1);
-                return Ok(answer);
-            }
-            Err(status) if error_of_status(&status, true).reason != Reason::NotAnInteger => return Err(status),
-            Err(status) => status,
-        };
-
-        // A sum below the bound also fails with `NOT_AN_INTEGER`. The current value tells the two cases apart.
-        let read = Read { keys: vec![key.clone()], level: ReadLevel::Linearizable, any_replica: false };
-        let context = Context::new(deadline, Rank::TOP);
-        // If the read fails, its error tells the client to try again; the refusal would say that the value is no
-        // integer.
-        let current = self.edge.answer(&table, &types::Request::Read(read), context).await;
-        let types::Response::Values(values) = current.map_err(|error| self.refused(&error))? else {
-            return Err(refusal);
-        };
-
-        let [Answer { header, body: current }] = <[_; 1]>::try_from(values).map_err(|_| refusal.clone())?;
-        let outcome = BoundedIncrement { key, delta, min }.refused(current, header.as_of).ok_or(refusal)?;
-        let answer = types::Response::Written(Answer { header, body: outcome });
-        v1::WriteResponse::try_from(answer).map(Response::new).map_err(|error| self.refused(&error))
+        self.unary(Method::Increment, request).await
     }
 
     async fn compare_and_swap(

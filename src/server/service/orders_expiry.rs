@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use trivet_base::runtime::sleep;
 use trivet_base::text;
-use trivet_base::types::{Class, Level, ProblemCode, Result};
+use trivet_base::types::{Class, ProblemCode, Result};
 use trivet_client::orders::schema::TIMEOUTS;
 use trivet_client::orders::{Expired, TimeoutHold};
 use trivet_node::Node;
@@ -55,7 +55,7 @@ async fn count_held(library: &Library, node: &Node) -> Result<usize> {
 }
 
 async fn run_due(library: &Library, node: &Node) -> Result<()> {
-    while is_in_charge(node) && node.directory().level().level >= Level::ORDER_CHANGES {
+    while is_in_charge(node) {
         let orders = library.orders().await?.called_by(Some(Class::Normal), None);
         if !orders.expires_on_nodes().await? {
             break;

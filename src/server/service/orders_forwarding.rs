@@ -7,7 +7,7 @@
 //! If the leader cannot serve the call, this node does. Both may then run it, and its request id lets only one take effect.
 
 use tonic::{Request, Response, Status};
-use trivet_base::types::{Answer, Attempts, Error, Level, Reason, Result};
+use trivet_base::types::{Answer, Attempts, Error, Reason, Result};
 use trivet_client::orders::schema::ORDERS;
 use trivet_wire::proto::orders::v1::{self, orders_client::OrdersClient};
 use trivet_wire::{Channel, RESPONSE_BYTES_MAX, decode_header, proto};
@@ -97,8 +97,7 @@ async fn ask_leader<Q: OrderChange>(
     change: &Q,
     id_owner: Option<&str>,
 ) -> Option<Result<Q::Reply>> {
-    // An older build would ignore the metadata, and take this node for the caller.
-    call.edge().entry_point().node().filter(|(node, _)| node.directory().level().level >= Level::OWNERS)?;
+    call.edge().entry_point().node()?;
     let address = call.address?;
 
     let send = |channel| async move {

@@ -399,7 +399,7 @@ pub fn within_history(at: Timestamp, horizon: Timestamp, now: Timestamp) -> Resu
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
-    use trivet_base::types::{BoundedIncrement, Operation, TableId};
+    use trivet_base::types::{Operation, TableId};
     use trivet_storage::Memory;
 
     use super::*;
@@ -498,7 +498,8 @@ mod tests {
             if let Some(before) = before {
                 scratch.write(vec![(key.clone(), put(before.to_string().into(), Some(1 << 40), Timestamp(1)))]);
             }
-            let write = BoundedIncrement { key: key.clone(), delta, min }.write(None);
+            let action = Action::Add { delta, min: Some(min), max: None, ttl_ms: None };
+            let write = Write { operations: vec![Operation { key: key.clone(), action }], ..Write::default() };
             let decided = evaluate(&write, &WriteSettings::default(), Timestamp(2), &|_| Timestamp::ZERO, &mut scratch).expect("readable");
             let sum = before.unwrap_or(0).checked_add(delta).filter(|sum| *sum >= min);
             match (sum, decided.verdict) {
@@ -509,7 +510,14 @@ mod tests {
                     let version = Version { timestamp: Timestamp(2), value: Some(sum.to_string().into()), expires_ms };
                     prop_assert_eq!(decided.versions, vec![(key, version)]);
                 }
+                (None, Ok(outcome)) => {
+                    prop_assert!(i128::from(before.unwrap_or(0)) + i128::from(delta) < min.into());
+                    prop_assert!(!outcome.applied && decided.versions.is_empty());
+                    let observed = outcome.observed.expect("the value").current.map(|current| current.value);
+                    prop_assert_eq!(observed, before.map(|before| Bytes::from(before.to_string())));
+                }
                 (None, Err(error)) => {
+                    prop_assert!(delta > 0 && before.unwrap_or(0).checked_add(delta).is_none());
                     prop_assert_eq!(error.reason, Reason::NotAnInteger);
                     prop_assert!(decided.versions.is_empty());
                 }

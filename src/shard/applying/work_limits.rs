@@ -4,7 +4,7 @@
 //! counts them. It refuses a command beyond its limits, and *defers* the rest of an entry: these commands have no effect,
 //! and the proposer puts them into the next entry. Both decisions are part of the log's format.
 //!
-//! Entries from before `Level::WORK_LIMITS` are applied whole. `storage::Spill` bounds the memory of every entry.
+//! Entries without `limits_work` are applied whole. `storage::Spill` bounds the memory of every entry.
 
 use std::time::Duration;
 

@@ -6,8 +6,7 @@
 //! and the request says that a reader waits. The view worker runs on the same node as the leader, so this needs no
 //! extra message.
 //!
-//! Such a request wakes the workers of all views. From feature level 4 on, readers ask only the workers of their own
-//! view.
+//! Such a request wakes the workers of all views. Readers of a view with quiet spans ask only its own workers.
 
 use std::time::Duration;
 

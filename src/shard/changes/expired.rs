@@ -36,7 +36,7 @@ impl State {
 
 impl Shard {
     /// Makes the shard keep expired values from now on, if it does not yet. Returns the time after which a value must
-    /// expire to be kept. The cluster must be at `Level::TRANSACTIONS`.
+    /// expire to be kept.
     ///
     /// Errors: as for [`Shard::write`].
     pub async fn keep_expired(&self, deadline: Instant) -> Result<Timestamp> {

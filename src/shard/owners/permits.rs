@@ -87,8 +87,7 @@ impl State {
 
 #[doc(hidden)]
 impl Shard {
-    /// Commits a command for the owner of the table, in the range with this epoch. Returns whether it took effect. The
-    /// cluster must be at `Level::OWNERS`.
+    /// Commits a command for the owner of the table, in the range with this epoch. Returns whether it took effect.
     ///
     /// Errors: as for [`Shard::write`].
     pub async fn change_ownership(&self, epoch: Epoch, command: OwnerCommand, deadline: Instant) -> Result<bool> {

@@ -64,7 +64,7 @@ pub struct WriteSettings {
     /// A revision of the catalog at which the tables of the write had their names, and no link fed them. `None` for a
     /// node's own writes, such as the deletion of expired rows, which no claim or fence stops.
     pub unfed_at: Option<Timestamp>,
-    /// Whether the write follows the rules of `Level::WORK_LIMITS`: the shard may defer it, its rollbacks have a limit,
+    /// Whether the write has limits on its work: the shard may defer it, its rollbacks have a limit,
     /// and they may name version 0 however much history is trimmed.
     pub limits_work: bool,
 }

@@ -76,7 +76,7 @@ pub struct Topology {
     pub nodes: Vec<NodeDetails>,
     /// The tables that serve requests.
     pub tables: Vec<TableDetails>,
-    /// The feature level of the cluster. Nodes of 0.3.0 and older always say [`Level::FIRST`].
+    /// The feature level of the cluster.
     pub level: Level,
 }
 

@@ -173,40 +173,17 @@ impl TryFrom<v1::LinkStatus> for LinkStatus {
     }
 }
 
-/// The definition for clients of version 0.4, which list no link at all if one has an unknown field.
-fn without_later_fields(link: &Link) -> Link {
-    let mut first = link.parts().swap_remove(0);
-    first.to.batch_rows = None;
-    if !link.tables.is_empty() {
-        // A runner of that version would feed one table and discard the log of the others. It skips a link without a key.
-        first.to.key = None;
-    }
-    first
-}
-
-/// The definition for clients of version 0.5. A runner of that version would copy all columns, so the tables lose their
-/// keys too, and it skips the link.
-fn without_include(link: &Link) -> Link {
-    let mut link = link.clone();
-    for table in link.tables.values_mut().filter(|table| !table.include.is_empty()) {
-        table.include.clear();
-        table.key.clear();
-    }
-    link
-}
-
 impl From<LinkReport> for v1::LinkInfo {
     fn from(report: LinkReport) -> v1::LinkInfo {
-        let known_earlier = without_include(&report.row.link);
-        let is_extended = known_earlier != report.row.link;
+        let definition = json(&report.row.link);
         v1::LinkInfo {
             state: v1::LinkState::from(report.state()).into(),
             lag_ms: u64::try_from(report.lag().as_millis()).unwrap_or(u64::MAX),
             name: report.name,
             id: report.row.id.0,
-            definition: json(&without_later_fields(&report.row.link)),
-            full_definition: json(&known_earlier),
-            extended_definition: if is_extended { json(&report.row.link) } else { String::new() },
+            full_definition: definition.clone(),
+            definition,
+            extended_definition: String::new(),
             kind: report.row.kind.map(v1::ConnectionKind::from).unwrap_or_default().into(),
             table_id: report.row.table.0,
             created_ms: report.row.created_ms,
@@ -227,6 +204,7 @@ impl TryFrom<v1::LinkInfo> for LinkReport {
         let name = info.name;
         let too_new =
             |error| Error::invalid(format!("the link '{name}' cannot be read ({error}): upgrade this client"));
+        // Nodes of 0.6.0 omit parts of a link in `definition` and `full_definition`.
         let later_forms = [&info.extended_definition, &info.full_definition];
         let definition = later_forms.into_iter().find(|text| !text.is_empty()).unwrap_or(&info.definition);
 
@@ -296,21 +274,20 @@ mod tests {
     }
 
     #[test]
-    fn clients_of_version_0_4_can_read_every_link_and_its_runners_skip_one_with_several_tables() {
-        let schema = r#"{"from": {"connections": ["db"]},
+    fn every_definition_of_a_link_is_whole_and_the_last_form_of_a_node_counts() {
+        let whole = r#"{"from": {"connections": ["db"]},
             "tables": {"a": {"from": "s.a", "key": "{id}"}, "b": {"from": "s.b", "key": "{id}"}}}"#;
-        let batched = VALID.replace(r#""search""#, r#""search", "batch_rows": 5"#);
-        for (definition, may_run) in [(schema, false), (&batched, true), (VALID, true)] {
-            let status = Some(LinkStatus::default().into());
-            let of_old_node = v1::LinkInfo { definition: definition.into(), status, ..Default::default() };
-            let report = LinkReport::try_from(of_old_node).unwrap();
-            let info = v1::LinkInfo::from(report.clone());
+        let split = v1::LinkInfo {
+            definition: VALID.into(),
+            full_definition: VALID.into(),
+            extended_definition: whole.into(),
+            status: Some(LinkStatus::default().into()),
+            ..Default::default()
+        };
 
-            let fields: serde_json::Value = serde_json::from_str(&info.definition).unwrap();
-            assert!(fields["tables"].is_null() && fields["to"]["batch_rows"].is_null(), "{fields}");
-            assert_eq!(parse(&info.definition).is_ok(), may_run, "{fields}");
-            assert_eq!(LinkReport::try_from(info), Ok(report));
-        }
+        let info = v1::LinkInfo::from(LinkReport::try_from(split).unwrap());
+        assert_eq!(parse(&info.definition), Ok(parse(whole).unwrap()));
+        assert_eq!((info.full_definition, &*info.extended_definition), (info.definition, ""));
     }
 
     #[test]

@@ -78,8 +78,8 @@ pub struct RulesReport {
 pub struct RulesPreview {
     /// The present rules, and what the new ones would do.
     pub report: RulesReport,
-    /// All rules as they would be. Nodes of 0.3.0 send none.
-    pub after: Option<RuleSet>,
+    /// All rules as they would be.
+    pub after: RuleSet,
 }
 
 /// What a rule would have done to the calls that a dry run observed for some seconds.
@@ -156,13 +156,13 @@ impl From<v1::ApplyRulesResponse> for RulesReport {
 
 impl From<RulesPreview> for v1::ApplyRulesResponse {
     fn from(preview: RulesPreview) -> v1::ApplyRulesResponse {
-        v1::ApplyRulesResponse { preview: preview.after.as_ref().map(Into::into), ..preview.report.into() }
+        v1::ApplyRulesResponse { preview: Some((&preview.after).into()), ..preview.report.into() }
     }
 }
 
 impl From<v1::ApplyRulesResponse> for RulesPreview {
     fn from(mut response: v1::ApplyRulesResponse) -> RulesPreview {
-        let after = response.preview.take().map(Into::into);
+        let after = response.preview.take().unwrap_or_default().into();
         RulesPreview { report: response.into(), after }
     }
 }
@@ -253,7 +253,7 @@ mod tests {
         let forecasts = vec![RuleForecast { name: "b".into(), calls: 9, refused: 4 }];
         let report = RulesReport { rules: set.clone(), forecasts };
         assert_eq!(RulesReport::from(v1::ApplyRulesResponse::from(report.clone())), report);
-        let preview = RulesPreview { report, after: Some(set) };
+        let preview = RulesPreview { report, after: set };
         assert_eq!(RulesPreview::from(v1::ApplyRulesResponse::from(preview.clone())), preview);
     }
 

@@ -36,10 +36,10 @@ pub struct SlowDetails {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct SlowEntry {
-    /// The measurement. Nodes of release 0.3.0 send and read only these fields.
+    /// The measurement.
     #[serde(flatten)]
     pub call: SlowCall,
-    /// Empty if the details are hidden, or a node of an older release has measured the call.
+    /// Empty if the details are hidden.
     #[serde(flatten)]
     pub details: SlowDetails,
     /// Whether the details were removed, because the reader lacks the right to see them.

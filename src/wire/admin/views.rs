@@ -234,7 +234,7 @@ pub struct ViewVerification {
     pub unfit_samples: Vec<BadDocumentDetails>,
     /// Some of the documents that the view uses only in part, because it cannot use a value or an element.
     pub partial_samples: Vec<BadDocumentDetails>,
-    /// The result of each shard. It lacks the shards that a node of release 0.4 or older has compared.
+    /// The result of each shard.
     pub shards: Vec<(ShardId, ViewVerification)>,
 }
 

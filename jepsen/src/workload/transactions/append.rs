@@ -15,7 +15,7 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 use serde_json::{Value, json};
 use trivet::client::Client;
-use trivet::types::{Action, Level, ReadLevel, Test, Timestamp, Transaction, Versioned, Write};
+use trivet::types::{Action, ReadLevel, Test, Timestamp, Transaction, Versioned, Write};
 use trivet::wire::admin::NewTable;
 
 use super::{snapshot, unsettle};
@@ -66,8 +66,8 @@ impl Workload for AppendsOverShards {
         "transactions over shards and tables, plain writes and reads are strictly serializable together"
     }
 
-    fn level(&self) -> Level {
-        Level::TRANSACTIONS
+    fn transacts(&self) -> bool {
+        true
     }
 
     fn share(&self) -> f64 {

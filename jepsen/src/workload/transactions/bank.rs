@@ -16,7 +16,7 @@ use rand::RngExt;
 use rand::seq::IndexedRandom;
 use serde_json::{Map, Value, json};
 use trivet::client::{Client, Tx};
-use trivet::types::{Action, Error, Level, ReadLevel, Reason, Test, Timestamp, Transaction, Versioned};
+use trivet::types::{Action, Error, ReadLevel, Reason, Test, Timestamp, Transaction, Versioned};
 use trivet::wire::admin::NewTable;
 
 use super::backups::{Backups, Scratch};
@@ -70,8 +70,8 @@ impl Workload for BankOverTables {
         "transactions, snapshots, past moments, followers, backups and a view show the same total over three tables"
     }
 
-    fn level(&self) -> Level {
-        Level::VIEW_CUTS
+    fn transacts(&self) -> bool {
+        true
     }
 
     fn share(&self) -> f64 {

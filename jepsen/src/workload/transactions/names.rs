@@ -10,7 +10,7 @@ use futures::future::{BoxFuture, join};
 use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
 use serde_json::{Value, json};
-use trivet::types::{Action, Level, ReadLevel, ScanRequest, Transaction};
+use trivet::types::{Action, ReadLevel, ScanRequest, Transaction};
 use trivet::wire::admin::{NewTable, TableChange};
 
 use crate::check::{Verdict, names, refusals};
@@ -43,8 +43,8 @@ impl Workload for ChangingNames {
         "no later call reaches the former table of a name, and a transaction counts once in its other table"
     }
 
-    fn level(&self) -> Level {
-        Level::FENCES
+    fn transacts(&self) -> bool {
+        true
     }
 
     fn share(&self) -> f64 {

@@ -9,7 +9,7 @@ use futures::FutureExt as _;
 use futures::future::{BoxFuture, join};
 use rand::RngExt;
 use serde_json::{Value, json};
-use trivet::types::{Action, Level, ReadLevel, ScanBounds, ScanRequest, Timestamp, Transaction};
+use trivet::types::{Action, ReadLevel, ScanBounds, ScanRequest, Timestamp, Transaction};
 use trivet::wire::admin::NewTable;
 
 use super::{document, draw_view_read, unsettle};
@@ -51,8 +51,8 @@ impl Workload for WholeOrders {
         "a view with a join and a fetch never shows a part of an order, at any read level"
     }
 
-    fn level(&self) -> Level {
-        Level::VIEW_CUTS
+    fn transacts(&self) -> bool {
+        true
     }
 
     fn share(&self) -> f64 {

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use trivet::types::Level;
 
 use super::super::Context;
 use super::super::access::{Lost, TIMEOUT, TableAccess};
@@ -16,12 +15,8 @@ const PHASES: [(Option<&str>, Duration); 2] = [(Some("user"), Duration::from_sec
 /// Pause before a failed change is repeated.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 
-/// Changes the owner until the stop signal. A cluster of an earlier release keeps its global views.
+/// Changes the owner until the stop signal.
 pub(super) async fn run(context: &Context, orders: &TableAccess) -> anyhow::Result<()> {
-    if orders.client().level() < Level::OWNERS {
-        return Ok(());
-    }
-
     let admin = orders.admin(TIMEOUT);
     let mut process = context.history.process();
     let mut changes = 0;

@@ -7,17 +7,12 @@ use super::{Draft, Write};
 use crate::access::{Policy, PolicyChange, Renewal, Settings};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{RowKey, encode_row};
-use crate::types::{Action, Error, Level, Operation, Result};
+use crate::types::{Action, Error, Operation, Result};
 
 /// Writes a change of the policy. Returns `None` if nothing changes.
 ///
-/// Errors: those of [`Policy::changed`](crate::access::Policy::changed); `INVALID_REQUEST` at a feature level whose
-/// builds would ignore the policy and show its hashes.
+/// Errors: those of [`Policy::changed`](crate::access::Policy::changed).
 pub fn change_access(directory: &Directory, change: PolicyChange, now_ms: u64) -> Result<Option<Write>> {
-    if directory.level().level < Level::ACCESS {
-        let text = format!("users, roles and tokens need {}: run `trivet cluster upgrade` first", Level::ACCESS);
-        return Err(Error::invalid(text));
-    }
     if change == PolicyChange::Enforce(false) && directory.approvals().on {
         return Err(Error::invalid("approvals need callers with an identity: run `trivet auth approvals off` first"));
     }
@@ -27,9 +22,8 @@ pub fn change_access(directory: &Directory, change: PolicyChange, now_ms: u64) -
 
 /// Gives a token a new secret. Returns `None` for a repeat.
 ///
-/// Errors: those of [`Policy::renewed`]; `INVALID_REQUEST` at a feature level whose builds know no old secrets.
+/// Errors: those of [`Policy::renewed`].
 pub fn renew_token(directory: &Directory, renewal: &Renewal, now_ms: u64) -> Result<Option<Write>> {
-    directory.level().level.require(Level::OWNERS, "renewals of tokens")?;
     write_policy(directory, &directory.policy().renewed(renewal, now_ms)?)
 }
 

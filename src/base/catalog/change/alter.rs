@@ -101,7 +101,7 @@ pub fn alter_table_with_locality(
 
     table.history_ms = request.history_ms.unwrap_or(table.history_ms);
     if request.default_ttl_ms.is_some() {
-        table.default_ttl_ms = default_ttl(directory, request.default_ttl_ms, table.view.is_some())?;
+        table.default_ttl_ms = default_ttl(request.default_ttl_ms, table.view.is_some())?;
         refuse_expiry(directory, &table)?;
     }
 

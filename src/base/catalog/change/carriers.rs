@@ -11,8 +11,8 @@ use crate::catalog::directory::Directory;
 use crate::catalog::rows::{Counter, RowKey};
 use crate::keyspace::side;
 use crate::types::{
-    Epoch, Error, ExchangeIntent, Level, NodeId, Reason, ReplicaDescriptor, ReplicaId, ReplicaRole, Result,
-    ShardDescriptor, ShardId, TableId,
+    Epoch, Error, ExchangeIntent, NodeId, Reason, ReplicaDescriptor, ReplicaId, ReplicaRole, Result, ShardDescriptor,
+    ShardId, TableId,
 };
 
 /// Maximum number of shards that join in one change. They serve no requests until all of them are sealed.
@@ -22,11 +22,8 @@ const LEAVING_MAX: usize = 32;
 
 /// Creates a carrier without guests on the nodes of the shard `like`. Its voter on `leader` bootstraps it.
 ///
-/// Errors: `INVALID_REQUEST` below [`Level::CARRIERS`]; `UNKNOWN_SHARD`.
+/// Errors: `UNKNOWN_SHARD`.
 pub fn create_carrier(directory: &Directory, like: ShardId, leader: NodeId) -> Result<(ShardId, Write)> {
-    if directory.level().level < Level::CARRIERS {
-        return Err(Error::invalid(format!("carriers need {}: run `trivet cluster upgrade` first", Level::CARRIERS)));
-    }
     let like = directory.shard(like).ok_or_else(|| unknown_shard(like))?;
 
     let mut draft = Draft::new(directory);

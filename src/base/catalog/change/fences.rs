@@ -6,7 +6,7 @@ use super::names::record_names;
 use super::{Draft, REMOVALS_MAX, Write};
 use crate::catalog::{Directory, RowKey, SeenRequests};
 use crate::runtime::planted::{self, Bug};
-use crate::types::{Error, Level, Reason, Result, TableId, Timestamp};
+use crate::types::{Error, Reason, Result, TableId, Timestamp};
 
 /// A name that a write takes away from its table.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -47,10 +47,6 @@ impl Fenced {
 /// The names for which a write needs a fence. This function inspects the finished write, so it covers every kind of
 /// change.
 pub fn released_names(directory: &Directory, write: &Write) -> Vec<ReleasedName> {
-    if directory.level().level < Level::FENCES {
-        return Vec::new();
-    }
-
     let released = |key: &[u8]| {
         let row = RowKey::parse(key).ok()??;
         let since = directory.version(&row)?;

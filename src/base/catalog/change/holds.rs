@@ -3,7 +3,7 @@
 use super::{Draft, Write};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{HoldRow, RowKey};
-use crate::types::{Error, Level, Result};
+use crate::types::{Error, Result};
 
 impl HoldRow {
     /// The name of the hold whose `from` is the version of the last complete backup. It has no tables, so it keeps no
@@ -22,8 +22,7 @@ const PLACE_BYTES_MAX: usize = 512;
 /// Replaces the hold for the backups in a place, or removes it if `hold` is `None`. Also removes holds that have ended.
 /// Returns `None` if nothing changes.
 ///
-/// Errors: `INVALID_REQUEST` if the cluster is below [`Level::HISTORY_HOLDS`], if the name of the place is too long, or if
-/// there are too many holds.
+/// Errors: `INVALID_REQUEST` if the name of the place is too long, or if there are too many holds.
 pub fn hold_history(directory: &Directory, place: &str, hold: Option<&HoldRow>, now_ms: u64) -> Result<Option<Write>> {
     let key = RowKey::Hold(place.to_owned());
     let mut draft = Draft::new(directory);
@@ -44,13 +43,6 @@ pub fn hold_history(directory: &Directory, place: &str, hold: Option<&HoldRow>, 
         return draft.finish_if_changed();
     };
 
-    let level = directory.level().level;
-    if level < Level::HISTORY_HOLDS {
-        return Err(Error::invalid(format!(
-            "the cluster is at {level}, and only {} keeps history for backups: run `trivet cluster upgrade` first",
-            Level::HISTORY_HOLDS
-        )));
-    }
     if place.is_empty() || place.len() > PLACE_BYTES_MAX {
         return Err(Error::invalid(format!("the name of a place has 1 to {PLACE_BYTES_MAX} bytes")));
     }

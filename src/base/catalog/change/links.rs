@@ -7,8 +7,8 @@ use super::{Draft, Write};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::RowKey;
 use crate::types::{
-    ConnectionKind, Error, LINKS_TABLE, Level, Link, LinkAction, LinkId, LinkRequests, LinkRow, QUEUE_TABLE_PREFIX,
-    Reason, Result, TableDescriptor, TableId, Timestamp,
+    ConnectionKind, Error, LINKS_TABLE, Link, LinkAction, LinkId, LinkRequests, LinkRow, QUEUE_TABLE_PREFIX, Reason,
+    Result, TableDescriptor, TableId, Timestamp,
 };
 
 /// Maximum number of links. Every runner reads all their statuses twice a second.
@@ -20,7 +20,6 @@ const KEEP_STEP_MS: u64 = 60_000;
 ///
 /// Errors: `UNKNOWN_TABLE`, `INVALID_REQUEST`.
 pub fn check_link<'a>(directory: &'a Directory, name: &str, link: &Link) -> Result<Option<&'a TableDescriptor>> {
-    directory.level().level.require(Level::LINKS, "links")?;
     link.check(name)?;
 
     if let Some(row) = directory.link(name) {
@@ -39,14 +38,6 @@ pub fn check_link<'a>(directory: &'a Directory, name: &str, link: &Link) -> Resu
 
 /// The tables of a link, if it may use them beside the other links.
 fn usable_tables<'a>(directory: &'a Directory, name: &str, link: &Link) -> Result<Vec<&'a TableDescriptor>> {
-    let needed = link.required_level();
-    let fields = if needed >= Level::LINK_COLUMNS {
-        "links with `include` or with over 64 tables"
-    } else {
-        "the fields `tables` and `to.batch_rows`"
-    };
-    directory.level().level.require(needed, fields)?;
-
     let mut tables = Vec::new();
     for table in link.table_names() {
         let table = &directory.table_by_name(table).ok_or_else(|| super::unknown_table(table))?.descriptor;
@@ -120,7 +111,6 @@ pub fn create_link(
 ///
 /// Errors: `UNKNOWN_DOCUMENT`; `UNKNOWN_TABLE`; `INVALID_REQUEST`, also for a field that cannot change.
 pub fn alter_link(directory: &Directory, name: &str, link: &Link) -> Result<Option<Write>> {
-    directory.level().level.require(Level::LINK_CHANGES, "changes of links")?;
     link.check(name)?;
     let old = existing_link(directory, name)?;
     if old.link == *link {
@@ -153,9 +143,8 @@ fn put_definition(directory: &Directory, name: &str, row: &LinkRow) -> Result<Wr
 
 /// Records a request to forget the dead letters of a link.
 ///
-/// Errors: `UNKNOWN_DOCUMENT`; `INVALID_REQUEST` below the feature level.
+/// Errors: `UNKNOWN_DOCUMENT`.
 pub fn dismiss_dead_letters(directory: &Directory, name: &str) -> Result<Option<Write>> {
-    directory.level().level.require(Level::LINK_CHANGES, "dismissals of dead letters")?;
     let mut row = existing_link(directory, name)?.clone();
     row.requests.dismissals += 1;
 

@@ -3,7 +3,7 @@
 use super::Draft;
 use super::tables::{allocate_table_id, unknown_table};
 use crate::catalog::rows::{LocalityRow, RowKey};
-use crate::types::{Error, Level, Partitioning, QUEUE_TABLE_PREFIX, Result, TableDescriptor, TableId};
+use crate::types::{Error, Partitioning, QUEUE_TABLE_PREFIX, Result, TableDescriptor, TableId};
 
 /// Maximum number of tables in a family. One shard of each table moves whenever one of them does.
 pub const FAMILY_TABLES_MAX: usize = 32;
@@ -21,17 +21,6 @@ pub struct LocalityChange {
 }
 
 impl LocalityChange {
-    /// Refuses a new family or owner while the cluster may contain nodes that would ignore it.
-    pub fn check_level(&self, level: Level) -> Result<()> {
-        if self.beside.as_ref().is_some_and(|name| !name.is_empty()) {
-            level.require(Level::FAMILIES, "families of tables")?;
-        }
-        if self.new_owner().is_some() {
-            level.require(Level::OWNERS, "tables with an owner")?;
-        }
-        Ok(())
-    }
-
     /// The path of the owner, if the change sets one.
     pub fn new_owner(&self) -> Option<&str> {
         self.owner.as_deref().filter(|path| !path.is_empty())
@@ -47,10 +36,8 @@ pub(super) fn change_locality(
     change: &LocalityChange,
 ) -> Result<()> {
     let directory = draft.directory;
-    change.check_level(directory.level().level)?;
-
     let mut row = directory.locality(origin).cloned().unwrap_or_default();
-    if origin != table.id && directory.level().level >= Level::OWNERS {
+    if origin != table.id {
         draft.rely_on(&RowKey::Locality(origin));
     }
 

@@ -6,7 +6,7 @@ use crate::catalog::directory::Directory;
 use crate::catalog::mirror::FORMER_PRIMARY;
 use crate::catalog::rows::{Counter, RowKey};
 use crate::types::{
-    Error, Level, LinkId, MirrorChange, MirrorFacts, MirrorRow, Reason, Result, TableDescriptor, TableState, Timestamp,
+    Error, LinkId, MirrorChange, MirrorFacts, MirrorRow, Reason, Result, TableDescriptor, TableState, Timestamp,
 };
 
 /// Minimum step of [`MirrorRow::keep_from`] in milliseconds, so that a mirror causes few changes of the catalog.
@@ -19,7 +19,7 @@ const FIRST_TABLE_IDS: std::ops::Range<u64> = 100_000_000..900_000_000;
 /// Changes the mirror row, which the caller has `seen` with this link. Returns the next row, and the write unless
 /// nothing changes. [`MirrorChange::Discard`] must be repeated until no row is left.
 ///
-/// Errors: those of [`MirrorChange::apply`]; `INVALID_REQUEST` below [`Level::MIRROR`], or for a new mirror with tables;
+/// Errors: those of [`MirrorChange::apply`]; `INVALID_REQUEST` for a new mirror with tables;
 /// `TABLE_IN_USE` if a link needs a table that would be discarded.
 pub fn change_mirror(
     directory: &Directory,
@@ -27,7 +27,6 @@ pub fn change_mirror(
     change: &MirrorChange,
     facts: MirrorFacts,
 ) -> Result<(Option<MirrorRow>, Option<Write>)> {
-    directory.level().level.require(Level::MIRROR, "mirrors")?;
     let row = directory.mirror();
     let mut draft = Draft::new(directory);
     let mut next = change.apply(row, seen, facts)?;
@@ -93,8 +92,7 @@ fn take_over(draft: &mut Draft<'_>, before: &MirrorRow, row: &MirrorRow) {
 
     // The floor covers the requests that are dated before the takeover.
     let mut requests = row.cut.as_ref().expect("a cluster takes over at a cut").requests.clone();
-    let is_beyond_floor = requests.newest_ms() >= row.since_ms;
-    if is_beyond_floor && directory.level().level >= Level::MIRROR_PROMISES {
+    if requests.newest_ms() >= row.since_ms {
         if let Some(earlier) = directory.requests_of_former_primary() {
             requests.merge(earlier);
         }

@@ -70,10 +70,9 @@ pub use settings::set_settings;
 pub use splits::{begin_split, finish_split};
 pub use tables::{
     Creation, NewTable, REMOVALS_MAX, REPLICATION_MAX, SHARDS_MAX, change_view, create_table, create_table_cut_at,
-    drop_table, finish_drop, mark_ready, name_of_next, replace_former_view, require_default_ttl, unknown_table,
-    view_named,
+    drop_table, finish_drop, mark_ready, name_of_next, replace_former_view, unknown_table, view_named,
 };
-pub use votes::{SYSTEM_VOTERS_MAX, assign_votes, relieve_lost};
+pub use votes::{SYSTEM_VOTERS_MAX, assign_votes};
 pub use zones::{check_drain, current_zones, plan_zones, set_zones};
 
 use super::directory::Directory;

@@ -9,15 +9,11 @@ use super::fences::{Fenced, delete_rows};
 use super::{Draft, Write};
 use crate::catalog::Directory;
 use crate::catalog::rows::{NameHistoryRow, RowKey, decode_row};
-use crate::types::{Action, Level, Result, TableId, Timestamp};
+use crate::types::{Action, Result, TableId, Timestamp};
 
 /// Adds a row for each name that a fenced write frees or gives to a table.
 pub(super) fn record_names(draft: &mut Draft<'_>, write: &Write, fenced: &Fenced) -> Result<()> {
     let directory = draft.directory;
-    if directory.level().level < Level::OWNERS {
-        return Ok(());
-    }
-
     let restarts_history = |table: TableId| {
         let key = RowKey::History(table).encode();
         write.operations.iter().any(|operation| operation.key == key)

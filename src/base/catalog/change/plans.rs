@@ -11,7 +11,7 @@ use crate::access::{Credential, Need, Plan, PlanStep, Proposer, Right};
 use crate::catalog::directory::Directory;
 use crate::catalog::plans::{CurrentPlan, PlanState};
 use crate::catalog::rows::{RowKey, encode_row};
-use crate::types::{Error, Level, Reason, Result};
+use crate::types::{Error, Reason, Result};
 
 /// How long a plan lasts after its proposal.
 pub const PLAN_LASTS_MS: u64 = 24 * 3_600_000;
@@ -84,7 +84,6 @@ pub enum PlanOutcome {
 /// Errors: `APPROVAL_REQUIRED` for a step of an open plan that cannot run yet; `PERMISSION_DENIED` if the proposer
 /// approves; `PRECONDITION_FAILED` for the approval of a stale or used plan; `UNKNOWN_DOCUMENT`; `INVALID_REQUEST`.
 pub fn change_plans(directory: &Directory, change: &PlanChange, now_ms: u64) -> Result<(PlanOutcome, Option<Write>)> {
-    directory.level().level.require(Level::APPROVALS, "approvals")?;
     let stored = directory.approvals();
     let mut draft = Draft::new(directory);
     let mut plans = directory.plans(now_ms);

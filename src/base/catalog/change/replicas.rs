@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use super::votes::{give_votes, role_of_newcomer, spread_votes};
+use super::votes::{role_of_newcomer, spread_votes};
 use super::{Draft, Write, refuse_carrier, refuse_guest, unknown_shard};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{Counter, NodeRow, RowKey};
 use crate::types::{
-    Error, Level, NodeId, Reason, ReplicaDescriptor, ReplicaId, ReplicaRole, Result, ShardDescriptor, ShardId,
-    TableState, nodes_are_down,
+    Error, NodeId, Reason, ReplicaDescriptor, ReplicaId, ReplicaRole, Result, ShardDescriptor, ShardId, TableState,
+    nodes_are_down,
 };
 
 /// Maximum number of shards whose replicas are replaced by one write. Each shard takes a condition and an operation, so
@@ -159,11 +159,7 @@ pub(super) fn remove_system_replica_into(
     let mut changed = ShardDescriptor::clone(system);
     changed.founded = true;
     changed.replicas.retain(|replica| replica.node != node);
-    if draft.directory.level().level >= Level::CATALOG_VOTES {
-        spread_votes(draft.directory, &mut changed, &BTreeSet::new(), &is_alive);
-    } else {
-        give_votes(&mut changed, &is_alive, 0);
-    }
+    spread_votes(draft.directory, &mut changed, &BTreeSet::new(), &is_alive);
 
     let alive = |replica: &ReplicaDescriptor| replica.role == ReplicaRole::Voter && is_alive(replica.node);
     if !changed.replicas.iter().any(alive) {

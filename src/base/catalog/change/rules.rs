@@ -32,7 +32,6 @@ pub fn set_rules(directory: &Directory, rules: &BTreeMap<String, Option<Rule>>) 
             }
             (known, Some(rule)) => {
                 rule.check(name)?;
-                rule.require_level(name, directory.level().level)?;
                 number += usize::from(known.is_none());
                 if known != Some(&rule) {
                     draft.put(&key, rule);

@@ -5,11 +5,9 @@ use std::collections::BTreeMap;
 use super::{Draft, Write};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::RowKey;
-use crate::types::{Level, Result};
+use crate::types::Result;
 
 /// Stores settings, and removes those without a new value. Returns `None` if nothing changes.
-///
-/// Errors: `INVALID_REQUEST` if the cluster is below [`Level::SETTINGS`].
 pub fn set_settings(directory: &Directory, values: &BTreeMap<String, Option<String>>) -> Result<Option<Write>> {
     let mut draft = Draft::new(directory);
     for (key, value) in values {
@@ -20,22 +18,5 @@ pub fn set_settings(directory: &Directory, values: &BTreeMap<String, Option<Stri
             None => draft.delete(&row),
         }
     }
-    if draft.is_empty() {
-        return Ok(None);
-    }
-
-    directory.level().level.require(Level::SETTINGS, "cluster settings")?;
-    draft.finish().map(Some)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_a_change_of_settings_needs_the_feature_level() {
-        let change = |value| set_settings(&Directory::empty(), &BTreeMap::from([("split.mb".to_owned(), value)]));
-        assert_eq!(change(None), Ok(None));
-        assert!(change(Some("8".to_owned())).expect_err("level 0").message.contains("trivet cluster upgrade"));
-    }
+    draft.finish_if_changed()
 }

@@ -11,7 +11,7 @@ use crate::catalog::directory::{Directory, TableEntry};
 use crate::catalog::rows::{Counter, HistoryRow, RowKey, encode_row};
 use crate::keyspace::Layout;
 use crate::types::{
-    Action, Error, Level, NodeId, Operation, Partitioning, Reason, ReplicaDescriptor, ReplicaId, ReplicaRole, Result,
+    Action, Error, NodeId, Operation, Partitioning, Reason, ReplicaDescriptor, ReplicaId, ReplicaRole, Result,
     ShardDescriptor, ShardId, Slot, TableDescriptor, TableId, TableState, ViewDescriptor, check_table_name,
 };
 
@@ -133,7 +133,7 @@ pub fn create_table_cut_at(
         read_replicas: request.read_replicas,
         read_replica_zone: request.read_replica_zone.clone(),
         history_ms: request.history_ms,
-        default_ttl_ms: default_ttl(directory, request.default_ttl_ms, request.view.is_some())?,
+        default_ttl_ms: default_ttl(request.default_ttl_ms, request.view.is_some())?,
         state: TableState::Ready,
         view: request.view.clone(),
     };
@@ -213,18 +213,12 @@ pub(super) fn allocate_table_id(draft: &mut Draft<'_>) -> Result<TableId> {
     id.map(TableId).ok_or_else(|| Error::internal("all table ids are used up"))
 }
 
-/// Refuses a default time to live while the cluster may contain nodes that would ignore it.
-pub fn require_default_ttl(directory: &Directory) -> Result<()> {
-    directory.level().level.require(Level::TRANSACTIONS, "tables with a default time to live")
-}
-
 /// Checks a requested default time to live, and returns what the descriptor stores. 0 stands for none.
-pub(super) fn default_ttl(directory: &Directory, ttl_ms: Option<u64>, is_view: bool) -> Result<Option<u64>> {
+pub(super) fn default_ttl(ttl_ms: Option<u64>, is_view: bool) -> Result<Option<u64>> {
     let Some(ttl_ms) = ttl_ms.filter(|&ttl_ms| ttl_ms > 0) else { return Ok(None) };
     if is_view {
         return Err(Error::invalid("a view has no time to live of its own: set it on the view's sources"));
     }
-    require_default_ttl(directory)?;
     Ok(Some(ttl_ms))
 }
 

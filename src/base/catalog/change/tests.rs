@@ -209,7 +209,7 @@ impl goldenscript::Runner for Script {
             "leave" => remove_node(&directory, NodeId(next()?.parse()?), 77, |_| true),
             "lost" => {
                 let lost = BTreeSet::from([NodeId(next()?.parse()?)]);
-                relieve_lost(&directory, &lost, |node| !lost.contains(&node))
+                assign_votes(&directory, &lost, |node| !lost.contains(&node))
             }
             "pause" => set_balancing(&directory, next()? == "on"),
             "repair" => replace_stale_replicas(&directory, NodeId(next()?.parse()?)),

@@ -5,8 +5,6 @@
 //! 2. With three or more zones, no zone has half of the votes. Nodes without a zone count as one zone.
 //! 3. As many nodes as possible vote, up to [`SYSTEM_VOTERS_MAX`], spread evenly over the zones.
 //! 4. Draining nodes vote last. Otherwise votes stay where they are, also on a silent node until it is lost.
-//!
-//! Below [`Level::CATALOG_VOTES`], the first five nodes vote, because a leader of an older build would undo the rules.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +12,7 @@ use super::{Draft, Write};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{NodeRow, NodeState};
 use crate::catalog::zones::{are_enough_zones, critical_zone};
-use crate::types::{Level, NodeId, ReplicaRole, Result, ShardDescriptor, ShardId};
+use crate::types::{NodeId, ReplicaRole, Result, ShardDescriptor, ShardId};
 
 /// Maximum number of voters of shard 0. Five voters survive two failures; more would only make each change wait for
 /// more disks.
@@ -26,18 +24,23 @@ pub fn assign_votes(
     lost: &BTreeSet<NodeId>,
     is_alive: impl Fn(NodeId) -> bool,
 ) -> Result<Option<Write>> {
-    if directory.level().level < Level::CATALOG_VOTES {
-        return if lost.is_empty() { Ok(None) } else { relieve_lost(directory, lost, is_alive) };
+    let Some(system) = directory.shard(ShardId::SYSTEM) else { return Ok(None) };
+    let mut changed = ShardDescriptor::clone(system);
+    spread_votes(directory, &mut changed, lost, &is_alive);
+    if changed == **system {
+        return Ok(None);
     }
-    change_roles(directory, |system| spread_votes(directory, system, lost, &is_alive))
+
+    let mut draft = Draft::new(directory);
+    draft.put_shard(&changed);
+    draft.finish().map(Some)
 }
 
 /// The role of a joining node's replica. A join changes no other vote, because it does not know which nodes respond.
 pub(super) fn role_of_newcomer(directory: &Directory, system: &ShardDescriptor, newcomer: &NodeRow) -> ReplicaRole {
     let nodes = directory.nodes().chain([newcomer]);
     let voters = system.voter_nodes().filter_map(|node| directory.node(node)).chain([newcomer]);
-    let breaks_zones = directory.level().level >= Level::CATALOG_VOTES
-        && are_enough_zones(nodes.map(|row| row.zone.as_str()))
+    let breaks_zones = are_enough_zones(nodes.map(|row| row.zone.as_str()))
         && critical_zone(voters.map(|row| row.zone.as_str())).is_some();
 
     let is_full = system.voter_nodes().count() >= SYSTEM_VOTERS_MAX;
@@ -92,41 +95,4 @@ fn choose_by_zone(mut candidates: Vec<&NodeRow>) -> BTreeSet<NodeId> {
         assert!(chosen.len() >= 3, "the first three voters are in distinct zones");
     }
     chosen.iter().map(|row| row.id).collect()
-}
-
-/// Promotes learners of shard 0 to voters, to make up for the voters on lost nodes. The voters on lost nodes keep their
-/// role, in case the nodes return. `None` if nothing changes.
-pub fn relieve_lost(
-    directory: &Directory,
-    lost: &BTreeSet<NodeId>,
-    is_alive: impl Fn(NodeId) -> bool,
-) -> Result<Option<Write>> {
-    change_roles(directory, |system| {
-        let without = system.voter_nodes().filter(|node| lost.contains(node)).count();
-        give_votes(system, &is_alive, without);
-    })
-}
-
-/// Promotes learners of shard 0 on living nodes to voters, until there are [`SYSTEM_VOTERS_MAX`] voters. `lost` is the
-/// number of voters that are not counted, because their nodes are lost.
-pub(super) fn give_votes(changed: &mut ShardDescriptor, is_alive: &impl Fn(NodeId) -> bool, lost: usize) {
-    let voters = changed.replicas.iter().filter(|replica| replica.role == ReplicaRole::Voter).count();
-    let missing = SYSTEM_VOTERS_MAX.saturating_sub(voters.saturating_sub(lost));
-    let learners =
-        changed.replicas.iter_mut().filter(|replica| replica.role == ReplicaRole::Learner && is_alive(replica.node));
-    learners.take(missing).for_each(|replica| replica.role = ReplicaRole::Voter);
-}
-
-/// The write that stores the catalog's row after `edit`. `None` if nothing changes.
-fn change_roles(directory: &Directory, edit: impl FnOnce(&mut ShardDescriptor)) -> Result<Option<Write>> {
-    let Some(system) = directory.shard(ShardId::SYSTEM) else { return Ok(None) };
-    let mut changed = ShardDescriptor::clone(system);
-    edit(&mut changed);
-    if changed == **system {
-        return Ok(None);
-    }
-
-    let mut draft = Draft::new(directory);
-    draft.put_shard(&changed);
-    draft.finish().map(Some)
 }

@@ -7,7 +7,7 @@ use super::{Draft, Write};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{NodeRow, RowKey};
 use crate::catalog::zones::ZonesRow;
-use crate::types::{Error, Evacuation, Level, NodeId, Result, ShardDescriptor, Site, ZoneChange};
+use crate::types::{Error, Evacuation, NodeId, Result, ShardDescriptor, Site, ZoneChange};
 
 /// Maximum number of evacuations at the same time.
 const EVACUATIONS_MAX: usize = 256;
@@ -16,15 +16,14 @@ const DAYS_MAX: u64 = 365;
 
 /// The evacuations and the preference after a change. [`set_zones`] writes them.
 ///
-/// Errors: `UNKNOWN_NODE`; `INVALID_REQUEST` below [`Level::ZONES`], for an unknown zone, and if an evacuation would
-/// leave a shard without a live voter in service.
+/// Errors: `UNKNOWN_NODE`; `INVALID_REQUEST` for an unknown zone, and if an evacuation would leave a shard without a
+/// live voter in service.
 pub fn plan_zones(
     directory: &Directory,
     change: &ZoneChange,
     now_ms: u64,
     alive: &BTreeSet<NodeId>,
 ) -> Result<ZonesRow> {
-    directory.level().level.require(Level::ZONES, "evacuations and preferred zones")?;
     let mut row = current_zones(directory, now_ms);
     match change {
         ZoneChange::Evacuate { site, for_ms, drill } => {

@@ -7,7 +7,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::SourceTable;
-use crate::types::{Level, Result, parse_duration};
+use crate::types::{Result, parse_duration};
 
 /// The default of `to.interval`.
 const INTERVAL_DEFAULT: Duration = Duration::from_secs(60);
@@ -15,8 +15,6 @@ const INTERVAL_DEFAULT: Duration = Duration::from_secs(60);
 const LAG_DEFAULT: Duration = Duration::from_secs(300);
 /// The default of `from.sweep_every`.
 const SWEEP_EVERY_DEFAULT: Duration = Duration::from_secs(86_400);
-/// Maximum number of entries of `tables` below [`Level::LINK_COLUMNS`].
-const FORMER_PARTS_MAX: usize = 64;
 
 /// The definition of a link, as an operator writes it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -194,18 +192,6 @@ impl Link {
             max_lag: max_lag.clone(),
         };
         if tables.is_empty() { vec![self.clone()] } else { tables.iter().map(part).collect() }
-    }
-
-    /// The feature level from which all nodes and runners can read this definition.
-    pub fn required_level(&self) -> Level {
-        let lists_columns = self.tables.values().any(|table| !table.include.is_empty());
-        if lists_columns || self.tables.len() > FORMER_PARTS_MAX {
-            Level::LINK_COLUMNS
-        } else if !self.tables.is_empty() || self.to.batch_rows.is_some() {
-            Level::LINK_CHANGES
-        } else {
-            Level::LINKS
-        }
     }
 
     /// The names of the connections. There is at least one.

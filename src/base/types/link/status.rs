@@ -60,7 +60,7 @@ pub struct LinkStatus {
     pub bad_rows: u64,
     /// Why the link has stopped, or why it is retrying. `None` while it works.
     pub error: Option<String>,
-    /// The cause of the error. Runners and nodes of 0.4.0 omit it, so prefer [`LinkStatus::cause`].
+    /// The cause of the error. A stored status may lack it, so prefer [`LinkStatus::cause`].
     pub cause: Option<LinkCause>,
     /// The requests of operators that the runner has handled. A sweep counts when it begins.
     pub handled: LinkRequests,

@@ -19,17 +19,3 @@ pub enum MirrorCause {
     #[serde(other)]
     Other,
 }
-
-impl MirrorCause {
-    /// Recognises the texts of version 0.4.0, whose runners and nodes report no cause.
-    pub(super) fn of_released_wording(wording: &str) -> MirrorCause {
-        let phrases = [
-            ("trivet mirror resume --drop ", MirrorCause::TablesDropped),
-            ("the primary has dropped this mirror: ", MirrorCause::PeerLeft),
-            (" is not paired with this one: ", MirrorCause::PeerLeft),
-            ("the primary was recovered from a lost quorum ", MirrorCause::WritesLost),
-            ("trivet approve", MirrorCause::ApprovalRequired),
-        ];
-        phrases.into_iter().find(|(phrase, _)| wording.contains(phrase)).map_or(MirrorCause::Other, |(_, cause)| cause)
-    }
-}

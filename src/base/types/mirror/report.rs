@@ -73,14 +73,14 @@ pub struct MirrorStatus {
     pub sweeps: u64,
     /// The result of the last comparison.
     pub verification: Option<MirrorVerification>,
-    /// The obstacles and consequences of a switch. `None` from a runner or node of version 0.4.0.
+    /// The obstacles and consequences of a switch. `None` until the runner has checked them.
     pub review: Option<SwitchReview>,
 }
 
 impl MirrorStatus {
-    /// Why the runner has stopped or is retrying, whichever release has reported it.
+    /// Why the runner has stopped or is retrying. A stored status may have an error without a cause.
     pub fn cause(&self) -> Option<MirrorCause> {
-        self.cause.or_else(|| self.error.as_deref().map(MirrorCause::of_released_wording))
+        self.cause.or_else(|| self.error.as_ref().map(|_| MirrorCause::Other))
     }
 }
 
@@ -189,7 +189,7 @@ pub struct MirrorSchema {
     pub fingerprint: u64,
     /// The tables and views by id. `None` if the caller knows this fingerprint.
     pub tables: Option<Vec<MirroredTable>>,
-    /// Its feature level. Nodes of version 0.4.0 report neither this field nor the following ones.
+    /// Its feature level.
     pub level: Level,
     /// The version from which all history is the cluster's own. Zero if it has never taken over.
     pub history_from: Timestamp,
@@ -201,7 +201,7 @@ pub struct MirrorSchema {
     pub access: BTreeMap<String, u32>,
     /// Empty unless the caller has requested it.
     pub survey: ShardSurvey,
-    /// The families and owners of `tables`. `None` without `tables`, and below feature level 5.
+    /// The families and owners of `tables`. `None` without `tables`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub localities: Option<DeclaredLocalities>,
 }

@@ -259,12 +259,12 @@ fn cuts_changes_and_keys_have_a_fixed_format() {
 }
 
 #[test]
-fn the_wording_of_a_status_counts_only_if_it_has_no_cause() {
+fn an_unknown_or_missing_cause_counts_as_other() {
     let cause = |value: Option<&str>| {
         let status = serde_json::json!({"error": "the primary has dropped this mirror: run", "cause": value});
         serde_json::from_value::<MirrorStatus>(status).expect("a status").cause()
     };
     assert_eq!(cause(Some("writes_lost")), Some(MirrorCause::WritesLost));
     assert_eq!(cause(Some("of_a_later_release")), Some(MirrorCause::Other));
-    assert_eq!(cause(None), Some(MirrorCause::PeerLeft));
+    assert_eq!(cause(None), Some(MirrorCause::Other));
 }

@@ -112,7 +112,7 @@ impl WriteParts<'_> {
     fn continues_order(&self, table: &str, operation: &Operation) -> bool {
         match (&operation.action, table) {
             (Action::Put { .. }, ORDERS) => self.requires_order_row(&operation.key),
-            // Clients up to 0.5.0 write the copy before they delete the order.
+            // The archive gets the copy of an order only under a condition on its row.
             (Action::Put { .. }, ORDERS_ARCHIVE) => self.conditions_on(table).any(|it| it.key == operation.key),
             (Action::Add { .. }, _) => self.deletes_order_row(|key| key.ends_with(b"}/taken")),
             _ => false,

@@ -27,7 +27,7 @@ pub use limit::{Period, QUOTAS_TABLE, RateLimit, Sharing};
 pub use matches::{Facts, Matches, Source, Verb};
 pub use plan::{Plan, Planned, check_plan_members, settle_plans};
 
-use super::{Class, Error, Level, Result, show_duration_ms};
+use super::{Class, Error, Result, show_duration_ms};
 
 /// Maximum length of the name of a rule, in bytes.
 const NAME_BYTES_MAX: usize = 64;
@@ -220,28 +220,6 @@ impl Rule {
     /// Whether the rule has a limit per day, whose counts are rows of a table.
     pub fn has_daily_limit(&self) -> bool {
         self.limit.is_some_and(|limit| limit.period == Period::Day)
-    }
-
-    /// The feature level from which all nodes understand the rule.
-    pub fn level(&self) -> Level {
-        if self.quota_bytes.is_some() {
-            return if self.limits_history() { Level::HISTORY_QUOTAS } else { Level::QUOTAS };
-        }
-
-        let has_ranges = !self.matches.network.is_empty() || !self.except.network.is_empty();
-        let has_new_limit = self.has_daily_limit() || self.limit.is_some_and(|limit| limit.per == Sharing::Key);
-        let is_turned = self.plan.is_some() || self.auto_off.is_some();
-        if has_ranges || has_new_limit || is_turned || self.is_for_actions() { Level::RULES } else { Level::FIRST }
-    }
-
-    /// Checks that a cluster at this level can store the rule.
-    pub fn require_level(&self, name: &str, level: Level) -> Result<()> {
-        let features = match self.quota_bytes {
-            Some(_) if self.limits_history() => "quotas of history",
-            Some(_) => "quotas",
-            None => "address ranges, actions, limits per key or day, plans and `auto_off`",
-        };
-        level.require(self.level(), &format!("rule {name}: {features}"))
     }
 
     /// Why the rule has its state, if a plan or `auto_off` is involved.

@@ -170,10 +170,9 @@ mod tests {
     }
 
     #[test]
-    fn a_quota_of_history_survives_its_stored_form_and_needs_a_newer_level() {
+    fn a_quota_of_history_survives_its_stored_form() {
         let rule = written(json!({"match": {"table": "a*"}, "history_quota": "1kB"})).unwrap();
         assert!(rule.limits_history() && rule.quota_bytes == Some(1_000));
-        assert!(rule.require_level("q", crate::types::Level::QUOTAS).is_err());
         assert_eq!(Rule::from_written("q", json!(rule), true, &|_| Ok(0)), Ok(rule));
     }
 

@@ -169,9 +169,8 @@ fn rules_for_actions_and_rules_for_tables_never_concern_the_same_call() {
     assert_eq!(concerned("pay", Verb::Check), [false, false]);
 }
 
-/// Version 0.3.0 skips a rule that it cannot read, but would apply one whose condition it merely ignores.
 #[test]
-fn each_new_condition_is_stored_as_a_value_that_older_builds_refuse() {
+fn conditions_keep_their_stored_form() {
     for (written, stored) in [
         (r#"{"match":{"action":"login"}}"#, r#"{"match":{"verb":["check"],"action":["login"]}}"#),
         (r#"{"match":{"address":["10.0.0.0/8","::1"]}}"#, r#"{"match":{"address":["::1","10.0.0.0/8"]}}"#),
@@ -181,9 +180,7 @@ fn each_new_condition_is_stored_as_a_value_that_older_builds_refuse() {
     ] {
         assert_eq!(serde_json::to_string(&rule(written)).expect("JSON"), stored);
         assert_eq!(rule(stored), rule(written));
-        assert!(rule(stored).require_level("r", Level::CARRIERS).is_err(), "{stored}");
     }
-    assert_eq!(rule(r#"{"match":{"address":"::1"},"limit":"5/h per user"}"#).level(), Level::FIRST);
 }
 
 #[test]

@@ -146,7 +146,6 @@ impl Orders {
     pub async fn erase_part(&self, params: &EraseParams) -> Result<Answer<Erased>> {
         let EraseParams { user_id, dry_run, page_token } = params;
         keys::check_text("the user id", user_id, ID_BYTES_MAX)?;
-        self.require_merchant_orders("erasures").await?;
 
         let fixed_params = format!("erase {dry_run} {user_id}");
         let mut progress = match page_token {

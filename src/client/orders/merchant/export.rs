@@ -94,7 +94,6 @@ impl Orders {
     pub async fn count_part(&self, params: &ScanParams) -> Result<Answer<Counted>> {
         let selection = &params.selection;
         selection.check()?;
-        self.require_merchant_orders("counts of orders").await?;
 
         if let Some(token) = &params.page_token {
             return self.count_on(selection, ScanProgress::decode(&selection.fixed_params("count"), token)?).await;
@@ -134,7 +133,6 @@ impl Orders {
     /// Errors: `INVALID_REQUEST`; `INVALID_CURSOR` if the token belongs to another request.
     pub async fn export(&self, selection: &Selection, page_token: Option<&Bytes>) -> Result<Answer<OrderPage>> {
         selection.check()?;
-        self.require_merchant_orders("exports of orders").await?;
 
         let fixed_params = selection.fixed_params("export");
         let mut progress = match page_token {

@@ -111,7 +111,6 @@ impl Orders {
         if selection.with_archived {
             return Err(Error::invalid("a list has only live orders: count or export the archived ones"));
         }
-        self.require_merchant_orders("lists of all orders").await?;
 
         let fixed_params = params.fixed_params();
         let start = params.page_token.as_ref().map(|token| PageStart::decode(&fixed_params, token)).transpose()?;

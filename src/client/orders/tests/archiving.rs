@@ -17,6 +17,13 @@ async fn archive(store: &Store, params: &ArchiveParams) -> Archived {
     store.orders.archive(params).await.expect("archived").body
 }
 
+/// Leaves an order in both tables.
+async fn copy_to_archive(store: &Store, id: &str) {
+    let found = store.orders.get(id, ReadLevel::Linearizable).await.expect("found").body;
+    let copy = serde_json::json!({"order": found.order, "version": found.version.to_string(), "archived_ms": NOW_MS});
+    store.direct(|tables| tables.put("orders_archive", id.to_owned(), copy.to_string()));
+}
+
 #[tokio::test(start_paused = true)]
 async fn old_closed_orders_are_archived_and_stay_readable() {
     let store = Store::start().await;
@@ -73,34 +80,11 @@ async fn an_order_is_archived_even_if_its_damaged_archive_copy_is_deleted_concur
     assert!(store.orders.get(&id, ReadLevel::Any).await.expect("found").body.archived);
 }
 
-/// Lets each of the two writes fail in turn, because its request or its response is lost.
 #[tokio::test(start_paused = true)]
-async fn archiving_interrupted_at_any_write_is_finished_by_the_next_run() {
+async fn an_order_is_in_exactly_one_table_whichever_write_fails() {
     for at in 0..2 {
         for fault in [Fault::Lost, Fault::Unanswered] {
-            let case = format!("write {at} {fault:?}");
-            let store = Store::start().await;
-            let id = store.order_moved_through("cart-1", &[Status::Cancelled]).await;
-            store.pass_ms(DAY_MS);
-            store.fail(at, fault);
-            store.orders.archive(&older_than_a_day()).await.expect_err(&case);
-            let found = store.orders.get(&id, ReadLevel::Any).await.expect(&case).body;
-            assert_eq!(found.archived, (at, fault) == (1, Fault::Unanswered), "{case}");
-
-            let copied = (at, fault) == (0, Fault::Unanswered) || (at, fault) == (1, Fault::Lost);
-            let done = archive(&store, &older_than_a_day()).await;
-            assert_eq!(done.resumed, u32::from(copied), "{case}");
-            let again = store.orders.get(&id, ReadLevel::Any).await.expect(&case).body;
-            assert_eq!((again.order, again.archived), (found.order, true), "{case}");
-        }
-    }
-}
-
-#[tokio::test(start_paused = true)]
-async fn with_transactions_an_order_is_in_exactly_one_table_whichever_write_fails() {
-    for at in 0..2 {
-        for fault in [Fault::Lost, Fault::Unanswered] {
-            let store = Store::with_transactions().await;
+            let store = Store::with_checkouts().await;
             let id = store.order_moved_through("cart-1", &[Status::Cancelled]).await;
             store.pass_ms(DAY_MS);
             store.fail(at, fault);
@@ -115,26 +99,23 @@ async fn with_transactions_an_order_is_in_exactly_one_table_whichever_write_fail
 }
 
 #[tokio::test(start_paused = true)]
-async fn with_transactions_a_changed_order_gets_no_archive_copy() {
-    let store = Store::with_transactions().await;
+async fn a_changed_order_gets_no_archive_copy() {
+    let store = Store::with_checkouts().await;
     let id = store.order_moved_through("cart-1", &[Status::Paid, Status::Shipped, Status::Completed]).await;
     store.pass_ms(DAY_MS);
-    store.before_write(0, move |tables| tables.move_as_released(&id, Status::Refunding));
+    store.before_write(0, move |tables| tables.move_only_status(&id, Status::Refunding));
     let done = archive(&store, &older_than_a_day()).await;
     assert_eq!((done.changed, done.order_ids.len()), (1, 0));
     assert_eq!(store.direct(|tables| tables.keys("orders_archive")), Vec::<String>::new());
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_transaction_finishes_the_archiving_of_a_run_without_transactions() {
+async fn an_order_that_is_stored_in_both_tables_is_archived_with_its_live_state() {
     for is_refunded in [false, true] {
-        let store = Store::with_transactions().await;
+        let store = Store::with_checkouts().await;
         let id = store.order_moved_through("cart-1", &[Status::Paid, Status::Shipped, Status::Completed]).await;
         store.pass_ms(DAY_MS);
-        let old = store.without_transactions().await;
-        old.pass_ms(0);
-        old.fail(1, Fault::Lost);
-        old.orders.archive(&older_than_a_day()).await.expect_err("copied, not deleted");
+        copy_to_archive(&store, &id).await;
         if is_refunded {
             for (to, request) in [(Status::Refunding, "ask"), (Status::Refunded, "grant")] {
                 store.transition(&step(&id, to, request)).await.expect("moved");
@@ -150,41 +131,18 @@ async fn a_transaction_finishes_the_archiving_of_a_run_without_transactions() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn archiving_an_order_replaces_its_outdated_archive_copy() {
+async fn an_order_in_both_tables_stays_if_it_changes_before_its_removal() {
     let store = Store::start().await;
     let id = store.order_moved_through("cart-1", &[Status::Paid, Status::Shipped, Status::Completed]).await;
     store.pass_ms(DAY_MS);
-    store.fail(1, Fault::Lost);
-    store.orders.archive(&older_than_a_day()).await.expect_err("copied, not deleted");
-    for (to, request) in [(Status::Refunding, "ask"), (Status::Refunded, "grant")] {
-        let moved =
-            store.transition(&step(&id, to, request)).await.expect("the live order takes precedence over its copy");
-        assert!(!moved.found.archived);
-    }
-    store.pass_ms(DAY_MS);
-    let done = archive(&store, &older_than_a_day()).await;
-    assert_eq!((done.order_ids.len(), done.resumed), (1, 0));
-    let found = store.orders.get(&id, ReadLevel::Any).await.expect("found").body;
-    assert_eq!((found.order.status, found.order.trace.len()), (Status::Refunded, 6));
-}
+    copy_to_archive(&store, &id).await;
 
-#[tokio::test(start_paused = true)]
-async fn an_order_that_changes_during_archiving_is_not_archived() {
-    for at in 0..2 {
-        let store = Store::start().await;
-        let id = store.order_moved_through("cart-1", &[Status::Paid, Status::Shipped, Status::Completed]).await;
-        store.pass_ms(DAY_MS);
-        let changing = id.clone();
-        store.before_write(at, move |tables| {
-            let mut order = tables.order(&changing).expect("there");
-            order.status = Status::Refunding;
-            tables.put("orders", changing.clone(), serde_json::to_vec(&order).expect("written"));
-        });
-        let done = archive(&store, &older_than_a_day()).await;
-        assert_eq!((done.changed, done.order_ids.len()), (1, 0), "before write {at}");
-        let found = store.orders.get(&id, ReadLevel::Any).await.expect("found").body;
-        assert_eq!((found.order.status, found.archived), (Status::Refunding, false));
-    }
+    let changing = id.clone();
+    store.before_write(1, move |tables| tables.move_only_status(&changing, Status::Refunding));
+    let done = archive(&store, &older_than_a_day()).await;
+    assert_eq!((done.changed, done.order_ids.len()), (1, 0));
+    let found = store.orders.get(&id, ReadLevel::Any).await.expect("found").body;
+    assert_eq!((found.order.status, found.archived), (Status::Refunding, false));
 }
 
 /// A run is delayed after it has read an order. Meanwhile the order changes, and another run archives it.

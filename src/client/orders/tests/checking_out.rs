@@ -1,4 +1,4 @@
-//! Orders with transactions: submissions in one call, own fields, checkouts, and totals with archived orders.
+//! Submissions in one call, own fields, checkouts, and totals with archived orders.
 
 use std::time::Duration;
 
@@ -22,13 +22,13 @@ fn job(queue: &str) -> CheckoutJob {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_submission_is_one_call_and_finishes_what_a_client_without_transactions_has_begun() {
-    let store = Store::with_transactions().await;
-    let old = store.without_transactions().await;
+async fn a_submission_is_one_call_and_finishes_what_the_three_writes_have_begun() {
+    let store = Store::with_checkouts().await;
+
     let first = store.create(&new_order("r", "cart")).await.expect("created");
     assert_eq!(store.node.seen().len(), 1);
-    assert_eq!(old.create(&new_order("r", "cart")).await.expect("a repeat"), first);
-    refused(old.create(&new_order("r", "other")).await, Reason::RequestMismatch);
+    assert_eq!(store.create_row_by_row(&new_order("r", "cart")).await.expect("a repeat"), first);
+    refused(store.create_row_by_row(&new_order("r", "other")).await, Reason::RequestMismatch);
     refused(store.create(&other_content("r-2", "cart")).await, Reason::KeyTaken);
 
     let mut orders = 1;
@@ -36,9 +36,9 @@ async fn a_submission_is_one_call_and_finishes_what_a_client_without_transaction
         for suffix in ["", " again"] {
             let key = format!("cart {orders}");
             store.fail(at, fault);
-            old.create(&new_order(&key, &key)).await.expect_err("interrupted");
+            store.create_row_by_row(&new_order(&key, &key)).await.expect_err("interrupted");
             let created = store.create(&new_order(&format!("{key}{suffix}"), &key)).await.expect("finished");
-            assert_eq!(old.create(&new_order(&key, &key)).await.expect("a repeat").found, created.found);
+            assert_eq!(store.create_row_by_row(&new_order(&key, &key)).await.expect("a repeat").found, created.found);
             orders += 1;
             assert_eq!(store.direct(|tables| tables.keys("orders")).len(), orders);
         }
@@ -48,25 +48,24 @@ async fn a_submission_is_one_call_and_finishes_what_a_client_without_transaction
 #[tokio::test(start_paused = true)]
 async fn own_fields_are_content_and_survive_steps_lists_and_the_archive() {
     let fields = OwnFields::parse(r#"{"rate": 1.10, "address": {"city": "Graz"}}"#).expect("an object");
-    for store in [Store::start().await, Store::with_transactions().await] {
-        let id = store.orders.create_with(&new_order("r", "cart"), &fields).await.expect("created");
-        let id = id.body.found.order.order_id;
-        refused(store.create(&new_order("r", "cart")).await, Reason::RequestMismatch);
-        refused(store.create(&new_order("r-2", "cart")).await, Reason::KeyTaken);
-        let moved = store.transition(&step(&id, Status::Cancelled, "no")).await.expect("cancelled");
-        assert_eq!(moved.found.order.fields, fields);
+    let store = Store::start().await;
+    let id = store.orders.create_with(&new_order("r", "cart"), &fields).await.expect("created");
+    let id = id.body.found.order.order_id;
+    refused(store.create(&new_order("r", "cart")).await, Reason::RequestMismatch);
+    refused(store.create(&new_order("r-2", "cart")).await, Reason::KeyTaken);
+    let moved = store.transition(&step(&id, Status::Cancelled, "no")).await.expect("cancelled");
+    assert_eq!(moved.found.order.fields, fields);
 
-        let row = store.direct(|tables| tables.get("orders", id.as_bytes())).expect("live");
-        assert!(row.ends_with(br#","address":{"city":"Graz"},"rate":1.10}"#), "{row:?}");
-        store.direct(|tables| tables.put(ORDERS_BY_USER, "{42}1", row));
-        let listed = store.orders.list(&ListParams { user_id: "42".into(), ..ListParams::default() }).await;
-        let listed = listed.expect("listed").body.orders.remove(0).order;
-        assert_eq!((&listed.fields, listed.trace.len()), (&fields, 0));
+    let row = store.direct(|tables| tables.get("orders", id.as_bytes())).expect("live");
+    assert!(row.ends_with(br#","address":{"city":"Graz"},"rate":1.10}"#), "{row:?}");
+    store.direct(|tables| tables.put(ORDERS_BY_USER, "{42}1", row));
+    let listed = store.orders.list(&ListParams { user_id: "42".into(), ..ListParams::default() }).await;
+    let listed = listed.expect("listed").body.orders.remove(0).order;
+    assert_eq!((&listed.fields, listed.trace.len()), (&fields, 0));
 
-        store.orders.archive(&ArchiveParams::default()).await.expect("archived");
-        let found = store.orders.get(&id, ReadLevel::Linearizable).await.expect("found").body;
-        assert_eq!((found.archived, &found.order.fields), (true, &fields));
-    }
+    store.orders.archive(&ArchiveParams::default()).await.expect("archived");
+    let found = store.orders.get(&id, ReadLevel::Linearizable).await.expect("found").body;
+    assert_eq!((found.archived, &found.order.fields), (true, &fields));
 }
 
 #[tokio::test(start_paused = true)]
@@ -147,14 +146,14 @@ async fn a_payment_that_overtakes_the_timeout_keeps_the_stock() {
     store.pass_ms(31 * 60_000);
     let paid = id.clone();
     // The first write takes the job, and the second one cancels.
-    store.before_write(1, move |tables| tables.move_as_released(&paid, Status::Paid));
+    store.before_write(1, move |tables| tables.move_only_status(&paid, Status::Paid));
     assert_eq!(store.orders.expire(Duration::ZERO).await, Ok(vec![(id.clone(), Expired::Unchanged)]));
     assert_eq!((store.counts(), store.direct(|tables| tables.keys("orders"))), ([1, 1, 750], vec![id]));
 }
 
 #[tokio::test(start_paused = true)]
 async fn totals_with_archived_orders_count_an_order_once_and_prefer_its_live_state() {
-    let store = Store::with_transactions().await;
+    let store = Store::with_checkouts().await;
     let order = |id: u32, status: &str| {
         format!(r#"{{"order_id":"{id}","status":"{status}","amount":{id}.1,"created_ms":{id}}}"#)
     };

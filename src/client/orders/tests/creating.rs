@@ -69,7 +69,7 @@ async fn an_order_submission_interrupted_at_any_write_is_completed_by_the_next_o
                 let case = format!("write {at} {fault:?}, then {again}");
                 let store = Store::start().await;
                 store.fail(at, fault);
-                store.create(&new_order("r-1", "cart-1")).await.expect_err(&case);
+                store.create_row_by_row(&new_order("r-1", "cart-1")).await.expect_err(&case);
                 let reserved = at == 2 || (at == 1 && fault == Fault::Unanswered);
                 store.pass_ms(60_000);
 
@@ -91,7 +91,7 @@ async fn an_order_submission_interrupted_at_any_write_is_completed_by_the_next_o
 async fn an_interrupted_order_submission_keeps_its_request_id_and_business_key_reserved() {
     let store = Store::start().await;
     store.fail(2, Fault::Lost);
-    store.create(&new_order("r-1", "cart-1")).await.expect_err("interrupted");
+    store.create_row_by_row(&new_order("r-1", "cart-1")).await.expect_err("interrupted");
     refused(store.create(&other_content("r-1", "cart-1")).await, Reason::RequestMismatch);
     refused(store.create(&other_content("r-2", "cart-1")).await, Reason::KeyTaken);
     assert_eq!(store.direct(|tables| tables.keys("orders")).len(), 0);
@@ -111,7 +111,7 @@ async fn concurrent_submissions_with_the_same_business_key_create_one_order() {
 async fn a_repeated_order_submission_returns_the_current_state_of_the_order() {
     let store = Store::start().await;
     store.fail(2, Fault::Unanswered);
-    store.create(&new_order("r-1", "cart-1")).await.expect_err("interrupted");
+    store.create_row_by_row(&new_order("r-1", "cart-1")).await.expect_err("interrupted");
     let id = store.direct(|tables| tables.keys("orders")).remove(0);
     store.transition(&step(&id, Status::Paid, "pay")).await.expect("allowed");
     let created = store.create(&new_order("r-1", "cart-1")).await.expect("a repeat");
@@ -124,10 +124,9 @@ async fn a_repeated_order_submission_returns_the_current_state_of_the_order() {
 async fn a_delayed_submission_does_not_recreate_an_archived_order() {
     let store = Store::start().await;
     store.fail(2, Fault::Lost);
-    store.create(&new_order("r-1", "cart-1")).await.expect_err("reserved, not written");
-    // The call below writes the claim, the reservation and then the order. This closure runs right before the third
-    // write.
-    store.before_write(2, |tables| {
+    store.create_row_by_row(&new_order("r-1", "cart-1")).await.expect_err("reserved, not written");
+    // The call below tries the transaction, the claim and the reservation. This closure runs before it writes the order.
+    store.before_write(3, |tables| {
         let row = tables.keys("order_keys").into_iter().find(|key| key.starts_with("key/")).expect("reserved");
         let row = tables.get("order_keys", row.as_bytes()).expect("reserved");
         let reserved: serde_json::Value = serde_json::from_slice(&row).expect("JSON");
@@ -150,9 +149,12 @@ async fn a_delayed_submission_does_not_recreate_an_archived_order() {
 #[tokio::test(start_paused = true)]
 async fn an_order_submission_delayed_for_hours_does_not_create_the_order() {
     let store = Store::start().await;
+    store.fail(2, Fault::Lost);
+    store.create_row_by_row(&new_order("r-1", "cart-1")).await.expect_err("reserved, not written");
+
     let clock = store.clock.clone();
     let two_hours = 2 * 3_600_000;
-    store.before_write(1, move |tables| {
+    store.before_write(2, move |tables| {
         tables.pass_ms_afterwards(two_hours);
         clock.set_wall_ms(NOW_MS + two_hours);
     });
@@ -181,17 +183,26 @@ async fn the_error_for_missing_order_tables_names_the_setup_command() {
 #[tokio::test(start_paused = true)]
 async fn an_order_submission_that_fails_after_reserving_its_key_has_an_undetermined_result() {
     let store = Store::with(&["order_keys"]).await;
-    let message = refused(store.create(&new_order("r-1", "cart-1")).await, Reason::ResultUndetermined);
+    let message = refused(store.create_row_by_row(&new_order("r-1", "cart-1")).await, Reason::ResultUndetermined);
     assert!(message.contains("`trivet order setup`"), "{message}");
 }
 
 #[tokio::test(start_paused = true)]
 async fn all_steps_of_an_order_submission_have_the_same_critical_rank() {
     let store = Store::start().await;
-    store.create(&new_order("r-1", "b-1")).await.expect("created");
-    let writes = store.node.seen().into_iter().filter(|seen| matches!(seen.request, Request::Write(_)));
+    store.fail(2, Fault::Lost);
+    store.create_row_by_row(&new_order("r-1", "b-1")).await.expect_err("reserved, not written");
+    let earlier = store.node.seen().len();
+
+    store.create(&new_order("r-1", "b-1")).await.expect("finished");
+    let writes = store
+        .node
+        .seen()
+        .into_iter()
+        .skip(earlier)
+        .filter(|seen| matches!(seen.request, Request::Write(_) | Request::Transact(_)));
     let sent: Vec<Importance> = writes.map(|seen| seen.importance).collect();
-    assert!(sent.len() >= 3, "{sent:?}");
+    assert!(sent.len() >= 4, "{sent:?}");
     assert!(matches!(sent[0], Importance::Rank(Some(rank)) if rank.class() == Class::Critical), "{sent:?}");
     assert!(sent.iter().all(|one| *one == sent[0]), "{sent:?}");
 }

@@ -1,4 +1,4 @@
-//! The slots of order ids, equal ids, and a naive model of submissions by clients with and without transactions.
+//! The slots of order ids, equal ids, and a naive model of submissions in one transaction and row by row.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use crate::orders::{ArchiveParams, key_for, keys, new_request_id};
 
 #[tokio::test(start_paused = true)]
 async fn a_submission_with_a_derived_key_stays_in_one_slot_and_names_its_order_first() {
-    let store = Store::with_transactions().await;
+    let store = Store::with_checkouts().await;
     let key = key_for("42", "cart-1");
     let id = store.create(&new_order(&new_request_id(&key), &key)).await.expect("created").found.order.order_id;
 
@@ -42,7 +42,7 @@ async fn a_submission_or_checkout_whose_order_id_is_taken_draws_another_one() {
 
 #[tokio::test(start_paused = true)]
 async fn archiving_keeps_another_archived_order_with_the_same_id() {
-    let store = Store::with_transactions().await;
+    let store = Store::with_checkouts().await;
     let id = store.order_moved_through("cart-2", &[Status::Cancelled]).await;
     let mut other = store.direct(|tables| tables.order(&id)).expect("live");
     other.business_key = "cart-1".into();
@@ -61,8 +61,8 @@ async fn business_keys_and_request_ids_are_unique_across_users_after_any_sequenc
     const USERS: [&str; 3] = ["42", "Müller", "a}b"];
     for seed in 0..8 {
         let mut random = numbers(seed);
-        let store = Store::with_transactions().await;
-        let old = store.without_transactions().await;
+        let store = Store::with_checkouts().await;
+
         let mut requests = BTreeMap::new();
         let mut orders = BTreeMap::new();
 
@@ -81,13 +81,17 @@ async fn business_keys_and_request_ids_are_unique_across_users_after_any_sequenc
                 if *owner == user { Ok(*creator != request) } else { Err(Reason::KeyTaken) }
             };
 
-            // Either client may be interrupted, and either may repeat the request.
+            // Either way may be interrupted, and either may repeat the request.
+            let create = async |way: u64| match way {
+                0 => store.create(&new).await,
+                _ => store.create_row_by_row(&new).await,
+            };
             if random(3) == 0 {
                 store.fail(random(3) as usize, [Fault::Lost, Fault::Unanswered][random(2) as usize]);
-                drop([&store, &old][random(2) as usize].create(&new).await);
+                drop(create(random(2)).await);
                 store.heal();
             }
-            let result = [&store, &old][random(2) as usize].create(&new).await;
+            let result = create(random(2)).await;
             let is_duplicate = result.as_ref().map(|created| created.duplicate).map_err(|error| error.reason);
             assert_eq!(is_duplicate, expected, "seed {seed}, step {number}");
             assert_eq!(store.direct(|tables| tables.keys("orders")).len(), orders.len(), "seed {seed}, step {number}");

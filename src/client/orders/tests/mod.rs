@@ -18,7 +18,8 @@ use store::{Fault, NOW_MS, Store, refused};
 
 use super::schema::{PRODUCT_STOCK, USER_BALANCES};
 use super::{Amount, CheckedOut, Checkout, Created, Item, Move, Moved, NewOrder, Status, Submission, TransitionParams};
-use trivet_base::types::Result;
+use trivet_base::runtime::random_u64;
+use trivet_base::types::{RequestId, Result};
 
 /// A submission with this request id and business key.
 fn new_order(request_id: &str, business_key: &str) -> NewOrder {
@@ -55,9 +56,9 @@ fn step(order_id: &str, to: Status, request_id: &str) -> TransitionParams {
 }
 
 impl Store {
-    /// Starts a node with transactions, a stock of the products `a` and `b`, and a balance of user 42.
+    /// Starts a node with a stock of the products `a` and `b`, and a balance of user 42.
     async fn shop([a, b, balance]: [i64; 3]) -> Store {
-        let store = Store::with_transactions().await;
+        let store = Store::with_checkouts().await;
         store.direct(|tables| {
             tables.put(PRODUCT_STOCK, "a", a.to_string());
             tables.put(PRODUCT_STOCK, "b", b.to_string());
@@ -80,6 +81,13 @@ impl Store {
 
     async fn create(&self, new: &NewOrder) -> Result<Created> {
         self.orders.create(new).await.map(|answer| answer.body)
+    }
+
+    /// Submits an order with the three writes, as under a small limit on writes.
+    async fn create_row_by_row(&self, new: &NewOrder) -> Result<Created> {
+        let request = RequestId { client: random_u64(), sequence: 1, issued_ms: self.orders.clock.wall_ms() };
+        let reservation = self.orders.reservation(new, &super::OwnFields::default());
+        self.orders.create_row_by_row(new, reservation, request).await.map(|answer| answer.body)
     }
 
     async fn transition(&self, params: &TransitionParams) -> Result<Moved> {

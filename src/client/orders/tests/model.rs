@@ -1,4 +1,4 @@
-//! Seeded sequences of checkouts, payments, cancellations, timeouts and archiving, with lost writes and clients of 0.3.0.
+//! Seeded sequences of checkouts, payments, cancellations, timeouts and archiving, with lost writes and unfinished steps.
 //! The stock and the balance must equal a naive count of the orders.
 //!
 //! Further sequences update one order while its shop changes the named steps. The order must equal a naive one.
@@ -61,7 +61,7 @@ async fn stock_and_balance_equal_a_count_of_the_orders_after_any_sequence() {
     for seed in 0..SEEDS {
         let mut random = numbers(seed);
         let store = Store::shop(START).await;
-        let old = store.without_transactions().await;
+
         for number in 0..STEPS {
             let cart = random(CARTS);
             let before = store.counts();
@@ -71,15 +71,15 @@ async fn stock_and_balance_equal_a_count_of_the_orders_after_any_sequence() {
             }
             let to = [Status::Paid, Status::Cancelled][random(2) as usize];
             match (random(12), id) {
-                (0, _) => drop(old.create(&checkout_of(cart, random(2)).order).await),
+                (0, _) => drop(store.create_row_by_row(&checkout_of(cart, random(2)).order).await),
                 (1, _) => {
                     store.pass_ms(20 * 60_000);
-                    old.pass_ms(0);
+
                     results.extend(store.orders.expire(Duration::ZERO).await.unwrap_or_default());
                 }
                 (2, _) => drop(store.orders.archive(&ArchiveParams::default()).await),
                 (3..=5, Some(id)) => drop(store.transition(&step(&id, to, &format!("s-{number}"))).await),
-                (6..=8, Some(id)) => store.direct(|tables| tables.move_as_released(&id, to)),
+                (6..=8, Some(id)) => store.direct(|tables| tables.move_only_status(&id, to)),
                 (_, id) => {
                     let fits = id.is_some() || before.iter().zip(cost(cart)).all(|(left, cost)| *left >= cost);
                     if let Ok(answer) = store.checkout(&checkout_of(cart, random(2))).await {
@@ -88,7 +88,7 @@ async fn stock_and_balance_equal_a_count_of_the_orders_after_any_sequence() {
                 }
             }
             store.heal();
-            // A cancellation by a client of 0.3.0 returns its stock only with the timeout.
+            // A cancellation that has changed only the status returns its stock only with the timeout.
             let is_pending = |order: &Order| {
                 let by_old = order.trace.last().is_some_and(|step| step.request_id == "old");
                 by_old && store.direct(|tables| tables.get("orders", &keys::taken(&order.order_id))).is_some()
@@ -181,7 +181,7 @@ async fn an_order_equals_a_naive_one_after_any_sequence_of_updates() {
     let mut reached = Vec::new();
     for seed in 0..4 * SEEDS {
         let mut random = numbers(seed);
-        let store = Store::with_transactions().await;
+        let store = Store::with_checkouts().await;
         let id = store.order_moved_through("cart", &[]).await;
         let start = ("awaiting_payment", Status::AwaitingPayment);
         let mut naive = NaiveOrder { place: start, before_refund: start, hundredths: 1_250, tracking: None };

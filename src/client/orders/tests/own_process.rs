@@ -148,29 +148,34 @@ async fn a_step_that_gets_its_effect_later_also_ends_the_timeouts_of_its_orders(
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_sent_order_has_no_timeout_to_run_or_to_release_and_keeps_the_row_that_released_clients_return() {
+async fn the_timeout_of_a_sent_order_changes_nothing_and_needs_no_release() {
     let store = shop().await;
     let id = buy(&store, "cart").await;
     go(&store, &id, "sent", "send").await.expect("allowed");
 
     assert!(store.direct(|tables| tables.get("orders", &keys::taken(&id))).is_some());
     assert!(TimeoutHold::new(&store.orders).expect("valid").unpaid().await.expect("listed").is_empty());
-    assert_eq!(run_timeouts(&store).await, []);
+    assert_eq!(run_timeouts(&store).await, [(id, Expired::Unchanged)]);
 }
 
 #[tokio::test(start_paused = true)]
-async fn released_clients_find_steps_that_they_understand_and_can_replace_them() {
+async fn steps_are_written_as_one_row_and_also_read_from_two() {
     let store = shop().await;
     let download =
         process().with_step("mailed", Status::Completed, &["paid"]).with_step("read", Status::Completed, &["mailed"]);
     store.orders.set_steps(&download).await.expect("valid");
     assert_eq!(store.orders.steps().await.expect("read").body, download);
 
-    let part = store.direct(|tables| tables.get("orders", keys::STEPS.as_bytes())).expect("a row");
-    let part: serde_json::Value = serde_json::from_slice(&part).expect("JSON");
-    assert_eq!(part["sent"], serde_json::json!({"status": "awaiting_payment", "after": ["awaiting_payment"]}));
-    assert_eq!(part["completed"], serde_json::json!({"after": ["shipped"]}));
-    assert!(part["mailed"].is_null() && part["read"].is_null(), "{part}");
+    assert_eq!(store.direct(|tables| tables.keys("orders")), [keys::STEPS]);
+
+    let plain = r#"{"sent": {"status": "awaiting_payment", "after": ["awaiting_payment"]}}"#;
+    let whole =
+        Steps::default().with_step("sent", Status::AwaitingPayment, &["awaiting_payment"]).ending_timeout_at("sent");
+    store.direct(|tables| {
+        tables.put("orders", keys::STEPS, plain);
+        tables.put("orders", keys::WHOLE_STEPS, serde_json::to_vec(&whole).expect("JSON"));
+    });
+    assert_eq!(store.orders.steps().await.expect("read").body, whole);
 
     store.direct(|tables| tables.put("orders", keys::STEPS, "{}"));
     assert_eq!(store.orders.steps().await.expect("read").body, Steps::default());

@@ -34,7 +34,7 @@ struct Promotion {
 
 impl Promotion {
     async fn of(old: Store) -> Promotion {
-        let new = Store::with_transactions().await;
+        let new = Store::with_checkouts().await;
         let seen = rows_of(&old).await;
         for ((table, key), row) in &seen {
             new.direct(|tables| tables.put(table, key.clone(), row.value.clone().expect("a value")));

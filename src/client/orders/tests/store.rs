@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
@@ -79,40 +80,26 @@ impl Store {
         Store::with(&[&TABLES[..], &[ORDERS_BY_USER, USER_STATS, PRODUCTS]].concat()).await
     }
 
-    /// Starts a node at the newest feature level, with the tables of checkouts and the queue `mails`.
-    pub(super) async fn with_transactions() -> Store {
+    /// Starts a node with the tables of checkouts and the queue `mails`.
+    pub(super) async fn with_checkouts() -> Store {
         let more = [ORDERS_BY_USER, ARCHIVE_BY_USER, "queue.mails"];
-        Store::at(Level::NEWEST, &[&TABLES[..], &CHECKOUT_TABLES, &more].concat()).await
+        Store::with(&[&TABLES[..], &CHECKOUT_TABLES, &more].concat()).await
     }
 
-    /// Starts a node with these tables, at the first feature level.
+    /// Starts a node with these tables.
     pub(super) async fn with(tables: &[&str]) -> Store {
-        Store::at(Level::FIRST, tables).await
-    }
-
-    /// Connects another client to the same tables. It knows no transactions, so it submits orders as 0.3.0 does.
-    pub(super) async fn without_transactions(&self) -> Store {
-        Store::connect(self.state.clone(), Level::FIRST).await
-    }
-
-    async fn at(level: Level, tables: &[&str]) -> Store {
-        let state = Arc::new(Mutex::new(State {
-            now_ms: NOW_MS,
-            names: tables.iter().map(|&name| name.to_owned()).collect(),
-            ..State::default()
-        }));
-        Store::connect(state, level).await
-    }
-
-    async fn connect(state: Arc<Mutex<State>>, level: Level) -> Store {
-        let (shared, names) = (state.clone(), state.lock().names.clone());
-        let tables: Vec<&str> = names.iter().map(String::as_str).collect();
+        let names = tables.iter().map(|&name| name.to_owned()).collect();
+        let state = Arc::new(Mutex::new(State { now_ms: NOW_MS, names, ..State::default() }));
+        let shared = state.clone();
         let node = FakeNode::start(move |seen| shared.lock().answer(seen));
-        node.set_topology(Topology { level, ..topology(&node.address, &tables) });
+        node.set_topology(topology(&node.address, tables));
+
         let (clock, hand) = Clock::manual(NOW_MS);
         let client = Client::connect_with(std::slice::from_ref(&node.address), Options::default(), clock.clone());
-        let client = client.await.expect("connected");
-        Store { node, orders: Orders::with_clock(client, clock), clock: hand, state }
+        let orders = Orders::with_clock(client.await.expect("connected"), clock.clone());
+        // The node has no catalog that could report a recovery.
+        *orders.without_recovery_until.lock() = Some(clock.now() + Duration::from_secs(365 * 86_400));
+        Store { node, orders, clock: hand, state }
     }
 
     /// Advances the time of the client and of the node.
@@ -199,8 +186,8 @@ impl Direct<'_> {
         live.map(|key| String::from_utf8_lossy(&key).into_owned()).collect()
     }
 
-    /// Changes the status of a live order as a client of 0.3.0 does: it drops own fields, and writes no other row.
-    pub(super) fn move_as_released(&mut self, id: &str, to: Status) {
+    /// Changes the status of a live order in a form that stored data can have: without own fields or other rows.
+    pub(super) fn move_only_status(&mut self, id: &str, to: Status) {
         let order = self.order(id).and_then(|order| order.moved(&super::step(id, to, "old").step, NOW_MS).ok());
         if let Some(order) = order {
             let order = Order { fields: Default::default(), ..order };
@@ -208,7 +195,7 @@ impl Direct<'_> {
         }
     }
 
-    /// Changes the status of a live order as a client of 0.4.0 does: it keeps all fields, and knows no named steps.
+    /// Changes the status of a live order in a form that stored data can have: with its fields, without a named step.
     pub(super) fn move_without_steps(&mut self, id: &str, to: Status) -> bool {
         let step = super::step(id, to, "old").step;
         let Some(order) = self.order(id).and_then(|order| order.moved(&step, self.state.now_ms).ok()) else {
@@ -406,7 +393,7 @@ fn topology(address: &str, tables: &[&str]) -> Topology {
         version: String::new(),
     };
     let tables = tables.iter().zip(0..).map(|(name, number)| table(name, number)).collect();
-    Topology { cluster: ClusterId(1), revision: 1, nodes: vec![node], tables, level: Default::default() }
+    Topology { cluster: ClusterId(1), revision: 1, nodes: vec![node], tables, level: Level::NEWEST }
 }
 
 fn descriptor(name: &str, number: usize) -> TableDescriptor {

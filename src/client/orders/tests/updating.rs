@@ -36,7 +36,7 @@ async fn a_checkout_of_the_most_items_keeps_their_fields_as_content() {
 
 #[tokio::test(start_paused = true)]
 async fn concurrent_refunds_never_exceed_the_amount_and_each_request_id_has_one_content() {
-    let store = Store::with_transactions().await;
+    let store = Store::with_checkouts().await;
     let id = store.order_moved_through("cart", &[Status::Paid]).await;
     let refund = |request: &str, part: &str| Update::new(&id, request, "desk").refunding(amount(part));
 
@@ -54,7 +54,7 @@ async fn concurrent_refunds_never_exceed_the_amount_and_each_request_id_has_one_
 
 #[tokio::test(start_paused = true)]
 async fn invalid_updates_and_steps_write_nothing() {
-    let store = Store::with_transactions().await;
+    let store = Store::with_checkouts().await;
     let id = store.order_moved_through("cart", &[Status::Paid]).await;
     let update = |request| Update::new(&id, request, "desk");
     let large = |name| OwnFields::default().with_text(name, &"x".repeat(10_000));
@@ -82,14 +82,13 @@ async fn invalid_updates_and_steps_write_nothing() {
     ] {
         refused(store.orders.set_steps(&Steps::default().with_step(name, status, after)).await, Reason::InvalidRequest);
     }
-    let early = store.without_transactions().await.orders.update(&update("r").refunding(amount("1"))).await;
-    assert!(refused(early, Reason::InvalidRequest).contains("cluster upgrade"));
+
     assert_eq!(store.writes(), writes);
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_shop_without_steps_makes_one_read_and_one_write_for_a_transition() {
-    let store = Store::with_transactions().await;
+    let store = Store::with_checkouts().await;
     store.order_moved_through("first", &[Status::Paid, Status::Shipped]).await;
     let before = store.node.seen().len();
     store.order_moved_through("second", &[Status::Paid, Status::Shipped, Status::Completed]).await;
@@ -98,7 +97,7 @@ async fn a_shop_without_steps_makes_one_read_and_one_write_for_a_transition() {
 
 #[tokio::test(start_paused = true)]
 async fn a_recent_change_keeps_an_order_out_of_the_archive_and_can_be_repeated_there() {
-    let store = Store::with_transactions().await;
+    let store = Store::with_checkouts().await;
     let id = store.order_moved_through("cart", &[Status::Paid, Status::Shipped, Status::Completed]).await;
     let refund = Update::new(&id, "r", "desk").refunding(amount("1"));
     let params = ArchiveParams { older_than: Duration::from_secs(60), ..ArchiveParams::default() };
@@ -112,7 +111,7 @@ async fn a_recent_change_keeps_an_order_out_of_the_archive_and_can_be_repeated_t
 
 #[tokio::test(start_paused = true)]
 async fn totals_count_credit_notes_or_say_that_they_are_unknown() {
-    let store = Store::with_transactions().await;
+    let store = Store::with_checkouts().await;
     let none = OwnFields::default();
     let note = store.orders.create_credit_note(&new_order("r", "note"), &none).await.expect("created").body.found.order;
     refused(store.orders.create_credit_note(&other_content("r-2", "note"), &none).await, Reason::KeyTaken);

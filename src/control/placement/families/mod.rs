@@ -44,8 +44,8 @@ pub struct Family {
     pub tables: BTreeSet<TableId>,
     /// The slots of each shard of the hash tables among them.
     pub slots: BTreeMap<ShardId, Slots>,
-    /// The recent calls. `None` while a node does not report them.
-    pub mix: Option<CallMix>,
+    /// The recent calls.
+    pub mix: CallMix,
 }
 
 /// What the planner keeps about one family.

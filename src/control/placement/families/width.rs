@@ -114,8 +114,8 @@ impl WidthHistory {
             return (age(since) >= merge_after).then(gathered)?.map(|gathered| (Cause::Calm, gathered));
         }
 
-        let present = gain(homes, survey).filter(|&gain| gain < 1.0)?;
-        gathered().filter(|gathered| gain(gathered, survey) > Some(present)).map(|gathered| (Cause::Loss, gathered))
+        let present = Some(gain(homes, survey)).filter(|&gain| gain < 1.0)?;
+        gathered().filter(|gathered| gain(gathered, survey) > present).map(|gathered| (Cause::Loss, gathered))
     }
 }
 
@@ -164,23 +164,23 @@ fn for_size(homes: &HomeMap, survey: &Survey<'_>) -> Option<HomeMap> {
 
 /// The next width that is clearly faster. Separate homes come first, because they have the larger batches.
 fn for_load(homes: &HomeMap, survey: &Survey<'_>) -> Option<HomeMap> {
-    let needed = gain(homes, survey)? * STEP_GAIN_MIN;
+    let needed = gain(homes, survey) * STEP_GAIN_MIN;
     let separate = survey.separate_homes();
     let wider = [separate.min(GROWTH * homes.width()), separate].into_iter().filter(|&width| width > homes.width());
 
     // After a drain, one home for each node can be fewer than there are.
     let all_nodes = Some(survey.nodes().max(width_for_size(survey, 1.0))).filter(|&width| width != homes.width());
-    feasible(homes, wider.chain(all_nodes), survey).find(|map| pays(map, survey) && gain(map, survey) >= Some(needed))
+    feasible(homes, wider.chain(all_nodes), survey).find(|map| pays(map, survey) && gain(map, survey) >= needed)
 }
 
 /// Whether these homes are clearly faster than one.
 pub fn pays(homes: &HomeMap, survey: &Survey<'_>) -> bool {
     // Without nodes for two separate homes, the possible gain is within the error of the estimated costs.
-    let is_independent = survey.family.mix.is_some_and(|mix| mix.is_independent());
+    let is_independent = survey.family.mix.is_independent();
     let has_nodes = survey.separate_homes() > 1 || (is_independent && survey.nodes() > survey.copies);
-    has_nodes && gain(homes, survey) >= Some(GAIN_MIN)
+    has_nodes && gain(homes, survey) >= GAIN_MIN
 }
 
-fn gain(homes: &HomeMap, survey: &Survey<'_>) -> Option<f64> {
-    Some(survey.family.mix?.gain(homes.shape(survey), survey.hot_key_part()))
+fn gain(homes: &HomeMap, survey: &Survey<'_>) -> f64 {
+    survey.family.mix.gain(homes.shape(survey), survey.hot_key_part())
 }

@@ -26,7 +26,6 @@ pub(super) fn catalog() -> Model {
     for name in &TABLES[..3] {
         apply(&mut model, |directory| new_table(directory, table(name, 1, 1))).expect("a table");
     }
-    apply(&mut model, |directory| set_level(directory, LevelRow { level: Level::LINKS, next: None })).expect("a level");
     model
 }
 
@@ -71,9 +70,6 @@ fn impossible_links_are_refused_with_the_next_step() {
     }
     assert!(create(&mut model, "new", "a", "z").expect_err("full").message.contains("at most 64"));
     assert_eq!(create(&mut model, "out", "a", "x/y"), Ok(false));
-
-    apply(&mut model, |directory| set_level(directory, LevelRow { level: Level::CARRIERS, next: None })).expect("set");
-    assert!(create(&mut model, "new", "a", "z").expect_err("too old").message.contains("`trivet cluster upgrade`"));
 }
 
 #[test]

@@ -8,13 +8,6 @@ use super::links::{apply, catalog, new_table};
 use super::*;
 use crate::types::{DeclaredLocality, LINKS_TABLE};
 
-/// A catalog with the tables `a` and `b`.
-fn upgraded() -> Model {
-    let mut model = catalog();
-    apply(&mut model, |it| set_level(it, LevelRow { level: Level::OWNERS, next: None })).expect("a level");
-    model
-}
-
 fn beside(name: &str) -> LocalityChange {
     LocalityChange { beside: Some(name.into()), ..LocalityChange::default() }
 }
@@ -41,7 +34,7 @@ fn dropped(directory: &Directory, name: &str) -> Result<Option<Write>> {
 
 #[test]
 fn unsuitable_families_and_owners_are_refused_with_their_cause() {
-    let mut model = upgraded();
+    let mut model = catalog();
     let view = Some(ViewDescriptor { sources: vec![TableId(1)], ..ViewDescriptor::default() });
     for request in [
         NewTable { view, ..table("v", 1, 1) },
@@ -68,19 +61,15 @@ fn unsuitable_families_and_owners_are_refused_with_their_cause() {
 }
 
 #[test]
-fn a_lower_feature_level_gets_no_row() {
+fn removing_an_absent_owner_or_family_changes_nothing() {
     let directory = catalog().directory();
-    for change in [owner("u"), beside("b")] {
-        assert!(altered(&directory, "a", &change).expect_err("refused").message.contains("cluster upgrade"));
-        assert!(created(&directory, "c", &change).expect_err("refused").message.contains("cluster upgrade"));
-    }
     assert_eq!(altered(&directory, "a", &owner("")), Ok(None));
     assert_eq!(altered(&directory, "a", &beside("")), Ok(None));
 }
 
 #[test]
 fn a_full_family_takes_another_table_only_after_a_drop() {
-    let mut model = upgraded();
+    let mut model = catalog();
     for number in 1..FAMILY_TABLES_MAX {
         assert_eq!(apply(&mut model, |it| created(it, &format!("t{number}"), &beside("a"))), Ok(true));
     }
@@ -94,7 +83,7 @@ fn a_full_family_takes_another_table_only_after_a_drop() {
 
 #[test]
 fn a_change_of_locality_and_a_truncation_cannot_both_win_a_race() {
-    let model = upgraded();
+    let model = catalog();
     let directory = model.directory();
     let truncation = emptied(&directory, "a").expect("valid").expect("a write");
     for (name, change) in [("a", owner("u")), ("a", beside("b")), ("b", beside("a"))] {
@@ -108,7 +97,7 @@ fn a_change_of_locality_and_a_truncation_cannot_both_win_a_race() {
 
 #[test]
 fn a_new_owner_changes_what_mirrors_and_approvals_compare() {
-    let mut model = upgraded();
+    let mut model = catalog();
     let before = model.directory();
     assert_eq!(apply(&mut model, |it| altered(it, "a", &owner("u"))), Ok(true));
 
@@ -123,7 +112,7 @@ fn families_and_owners_follow_a_naive_model() {
     let config = Config { cases: 64, failure_persistence: None, ..Config::default() };
     let mut runner = TestRunner::new_with_rng(config, TestRng::deterministic_rng(RngAlgorithm::ChaCha));
     let checked = runner.run(&vec((0..9, name(), name()), 60), |steps| {
-        let mut model = upgraded();
+        let mut model = catalog();
         // Each table has its owner and a colour, which it shares with its family.
         let mut naive = BTreeMap::from([("a", (None, 0)), ("b", (None, 1))]);
 

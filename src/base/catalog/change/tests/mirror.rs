@@ -53,8 +53,7 @@ fn mirror() -> (Model, [TableId; 2]) {
 }
 
 #[test]
-fn a_new_mirror_needs_the_feature_level_and_no_table_even_in_a_race() {
-    assert!(build(&Directory::empty(), &creation()).expect_err("level 0").message.contains("cluster upgrade"));
+fn a_new_mirror_needs_a_cluster_without_tables_even_in_a_race() {
     let mut model = empty();
     let late = build(&model.directory(), &creation()).expect("empty").expect("a write");
     add(&mut model, table("t", 1, 1));

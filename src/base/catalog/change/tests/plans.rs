@@ -32,14 +32,8 @@ fn user(name: &str, role: &str, has_password: bool) -> PolicyChange {
     )
 }
 
-fn at_level(level: Level) -> Model {
-    let mut model = founded(1);
-    model.put_row(&RowKey::Level, &LevelRow { level, ..LevelRow::default() });
-    model
-}
-
 fn with_approvals() -> Model {
-    let mut model = at_level(Level::APPROVALS);
+    let mut model = founded(1);
     for change in [user("ana", "admin", true), user("bob", "admin", true), PolicyChange::Enforce(true)] {
         model.access(change);
     }
@@ -174,10 +168,9 @@ fn only_unused_steps_of_approved_plans_run_as_in_a_naive_model() {
 }
 
 #[test]
-fn approvals_need_their_level_enforcement_and_two_users_who_can_approve() {
+fn approvals_need_enforcement_and_two_users_who_can_approve() {
     let refusal = |model: &mut Model| model.plans(PlanChange::Require(true), 0).expect_err("refused").message;
-    assert!(refusal(&mut at_level(Level::CARRIERS)).contains("cluster upgrade"));
-    let mut model = at_level(Level::APPROVALS);
+    let mut model = founded(1);
     assert!(refusal(&mut model).contains("auth enforce"));
     for change in
         [PolicyChange::Enforce(true), user("a", "admin", true), user("b", "admin", false), user("c", "operator", true)]
@@ -256,7 +249,6 @@ fn altering_a_link_makes_its_plans_stale_but_pausing_it_does_not() {
     for name in ["orders", LINKS_TABLE] {
         apply(&mut model, |directory| new_table(directory, table(name, 1, 1))).expect("a table");
     }
-    model.put_row(&RowKey::Level, &LevelRow { level: Level::LINK_CHANGES, ..LevelRow::default() });
     let mut definition = link("orders", "x");
     assert_eq!(apply(&mut model, |directory| new_link(directory, "out", &definition)), Ok(true));
 

@@ -7,7 +7,7 @@ use rand::{RngExt, SeedableRng};
 
 use super::{Model, around, founded, reason, table};
 use crate::catalog::change::{check_drain, create_table, plan_zones, set_node_state, set_zones};
-use crate::catalog::{Directory, NodeState, RowKey};
+use crate::catalog::{Directory, NodeState};
 use crate::types::{LeaderPriority, NodeId, Reason, Result, ShardId, Site, Write, ZoneChange};
 
 #[derive(Default)]
@@ -191,14 +191,4 @@ fn only_one_of_two_concurrent_evacuations_takes_effect() {
     assert!(model.write(&first).is_some() && model.write(&second).is_none());
     assert_eq!(reason(evacuation(&model, 2)), Reason::InvalidRequest);
     assert_eq!(evacuation(&model, 1), Ok(None));
-}
-
-#[test]
-fn below_feature_level_3_nothing_is_evacuated_and_a_draining_node_is_ready() {
-    let mut model = founded(3);
-    model.rows.remove(&RowKey::Level.encode());
-    assert!(evacuation(&model, 1).expect_err("too low").message.contains("trivet cluster upgrade"));
-    let drain = set_node_state(&model.directory(), NodeId(1), NodeState::Draining).expect("allowed");
-    model.write(&drain.expect("a change")).expect("applied");
-    assert_eq!(model.directory().why_out_of_service(NodeId(1), 0), None);
 }

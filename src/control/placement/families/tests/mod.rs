@@ -32,7 +32,7 @@ fn calm(nodes: u64, zones: u64) -> World {
 }
 
 fn overload(world: &mut World, mix: CallMix) -> (usize, usize, usize) {
-    world.family.mix = Some(mix);
+    world.family.mix = mix;
     world.load = 100 * HOT;
     world.settle();
     world.spread()
@@ -65,7 +65,7 @@ fn a_busy_family_grows_from_three_nodes_to_nine_and_drains_back_without_needless
 #[test]
 fn a_new_planner_takes_no_slice_back_that_has_almost_reached_its_home() {
     let mut world = calm(9, 1);
-    world.family.mix = Some(JOB);
+    world.family.mix = JOB;
     world.load = 2 * HOT;
     world.settle();
     assert_eq!(world.spread(), (3, 3, 3));
@@ -106,13 +106,7 @@ fn a_load_spreads_only_where_that_is_faster() {
 }
 
 #[test]
-fn neither_a_hot_key_nor_an_unknown_mix_spreads_a_family() {
-    let mut world = calm(9, 1);
-    world.family.mix = None;
-    world.load = 100 * HOT;
-    world.settle();
-    assert_eq!(world.spread(), (1, 1, 1));
-
+fn a_hot_key_does_not_spread_a_family() {
     let mut world = World::new(9, 1, &[1]);
     world.hot_keys = world.members().map(|shard| shard.shard).collect();
     world.load = 100 * HOT;
@@ -253,7 +247,7 @@ fn run_seed(seed: u64) {
             }
             _ => {
                 world.load = [0, 2 * HOT, 100 * HOT][below(3) as usize];
-                world.family.mix = Some([PLAIN, JOB, JOB_WITH_USER_KEYS, ONE_PRODUCT][below(4) as usize]);
+                world.family.mix = [PLAIN, JOB, JOB_WITH_USER_KEYS, ONE_PRODUCT][below(4) as usize];
             }
         }
 

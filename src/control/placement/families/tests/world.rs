@@ -7,7 +7,7 @@ use trivet_base::types::{Epoch, NodeId, ShardId, TableId};
 use trivet_node::SpaceReport;
 
 use super::super::survey::voters_of;
-use super::super::{CallMix, Family, FamilyPlanner, SLOTS, Situation};
+use super::super::{Family, FamilyPlanner, SLOTS, Situation};
 use crate::placement::balance::simulation::Cluster;
 use crate::placement::balance::{self, Faults, NodeState, ShardEntry, Step};
 use crate::placement::carriers::{self, Carrier, Group};
@@ -50,7 +50,7 @@ impl World {
     pub fn new(nodes: u64, zones: u64, members: &[u32]) -> World {
         let mut world = World {
             cluster: Cluster::default(),
-            family: Family { mix: Some(CallMix::default()), ..Family::default() },
+            family: Family::default(),
             load: 0,
             bytes: GIB,
             disks: BTreeMap::new(),
