@@ -1,6 +1,7 @@
 //! Compares views with steps with answers that were worked out separately, and rounds with a fresh evaluation.
 
 mod combined;
+mod previous_release;
 
 use std::collections::BTreeSet;
 
