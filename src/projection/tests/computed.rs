@@ -80,9 +80,9 @@ fn an_expression_without_an_exact_result_names_its_cause() {
         ("1e-300 * 1e-300", "400 digits"),
         ("decimal(key)", "calls decimal"),
         ("round(doc.f, -doc.n)", "calls round"),
-        ("round(doc.f, 19)", "other arguments"),
+        ("round(doc.f, 19)", "other places"),
         ("decimal('24,90')", "which is invalid"),
-        ("0.10000000000000000001", "write decimal('0.10000000000000000001')"),
+        ("0.10000000000000000001 - 0.1", "write decimal('NUMBER')"),
         ("date(0, 'Europe/Bonn')", "no time zone 'Europe/Bonn'"),
         ("item.n", "only a source with for_each"),
     ] {

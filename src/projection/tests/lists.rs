@@ -247,7 +247,8 @@ fn rows_of_elements_and_counters_have_the_documented_keys_and_values() {
 
 #[test]
 fn expressions_give_tags_or_name_why_they_cannot() {
-    let document = r#"{"ms":1772407800000,"at":"2026-03-02T01:30:00+02:00","n":12.50,"s":"äbc","l":[1]}"#;
+    let document =
+        r#"{"ms":1772407800000,"at":"2026-03-02T01:30:00+02:00","n":12.50,"s":"äbc","l":[1],"d":"2026-02-30"}"#;
     let of = |expression: &str, key: &[u8]| tag(&format!("partition_by = {{ x = \"{expression}\" }}"), key, document);
     for (expression, expected) in [
         ("key", "stock%2Fp-7"),
@@ -274,7 +275,7 @@ fn expressions_give_tags_or_name_why_they_cannot() {
         ("doc.none", "the field x is missing"),
         ("date(doc.s)", "calls date"),
         ("date(doc.n)", "calls date"),
-        ("date('2026-02-30')", "such as 2026-03-02"),
+        ("date(doc.d)", "such as 2026-03-02"),
         ("date(9223372036854775807)", "calls date"),
         ("doc.s.substring(2, 1)", "calls substring"),
         ("key.split('')[0]", "calls split"),
