@@ -3,6 +3,7 @@
 use std::io::{self, IsTerminal};
 
 use bytes::Bytes;
+use trivet_base::document::Number;
 use trivet_base::types::{Comparison, FieldTest, Lookup, ScanBounds, ScanRequest, ViewRow};
 use trivet_client::Table;
 
@@ -116,9 +117,9 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
                 eprintln!("{NO_ROW_PASSES}");
             }
         } else if !global.json()
-            && let Some(meant) = other_spelling(&view, &request).await
+            && let Some(meant) = shortest_form(&view, &request).await
         {
-            eprintln!("no rows; numbers count as they are written: did you mean {meant}?");
+            eprintln!("no rows; a number has its shortest form in a partition: did you mean {meant}?");
         } else if !args.count && !global.json() {
             eprintln!("no rows");
         }
@@ -127,15 +128,14 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
     Ok(Exit::Ok)
 }
 
-/// Another spelling of a whole number in the partition for which the lookup finds rows, such as `42.0` for `42`.
-async fn other_spelling(view: &Table, request: &Lookup) -> Option<String> {
+/// The shortest form of a number in the partition, such as `42` for `42.0`, if the lookup finds rows for it.
+async fn shortest_form(view: &Table, request: &Lookup) -> Option<String> {
     for (place, value) in request.partition.iter().enumerate() {
-        let whole = value.strip_suffix(".0");
-        if whole.unwrap_or(value).parse::<i64>().is_err() {
+        if !(value.contains('.') && value.ends_with('0') && Number::in_text(value.as_bytes()).is_some()) {
             continue;
         }
 
-        let spelling = whole.map_or_else(|| format!("{value}.0"), str::to_owned);
+        let spelling = value.trim_end_matches('0').trim_end_matches('.').to_owned();
         let mut other = request.clone();
         other.partition[place].clone_from(&spelling);
         if !view.lookup(other).limit(1).collect_view_rows().await.ok()?.is_empty() {

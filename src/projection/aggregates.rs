@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-use trivet_base::types::{Error, Result};
+use trivet_base::types::{Edition, Error, Result};
 
 use super::excerpt::shortened;
 use super::expression::{split_arguments, token_length};
@@ -10,6 +10,9 @@ use super::paths::check_path;
 
 /// The names of the aggregate functions.
 pub(crate) const NAMES: [&str; 6] = ["count", "count_distinct", "sum", "avg", "min", "max"];
+/// The field with the sum of an order's credit. The order service leaves it out if it is 0, and its clients take a null
+/// in `user_stats` for an unknown sum.
+const CREDIT_FIELD: &str = "trivet_credit";
 
 /// A value in the row of a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,6 +39,14 @@ pub enum Function {
 }
 
 impl Function {
+    /// Whether the function needs the number of its values beside their sum, because it is null without any.
+    pub(crate) fn counts_values(&self, edition: Edition) -> bool {
+        match self {
+            Function::Sum(path) => edition.gives_sql_results() && path != CREDIT_FIELD,
+            other => matches!(other, Function::Avg(_)),
+        }
+    }
+
     /// The field that the function reads.
     pub(crate) fn path(&self) -> Option<&str> {
         match self {

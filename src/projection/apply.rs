@@ -76,7 +76,7 @@ pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Optio
 }
 
 /// The totals of a group, kept in a hidden row as `COUNT SUM SUM …`, each number written as in the visible row. An
-/// average has two sums: of its field, and of the number of values.
+/// average, and a sum that can be null, has two: of its field, and of the number of values.
 pub(crate) struct GroupTotals {
     pub count: i64,
     pub sums: Vec<Decimal>,
@@ -182,6 +182,10 @@ impl RowOverlay<'_> {
                 FunctionKind::Label => {}
                 FunctionKind::Count => push(&mut out, totals.count),
                 FunctionKind::Sum => push(&mut out, next_sum()),
+                FunctionKind::SumOrNull => match (next_sum(), next_sum()) {
+                    (_, values) if values == Decimal::default() => out.push_str("null"),
+                    (sum, _) => push(&mut out, sum),
+                },
                 FunctionKind::Avg => match average(next_sum(), next_sum()) {
                     Some(mean) => push(&mut out, mean),
                     None => out.push_str("null"),

@@ -10,18 +10,15 @@ use super::contribution::Findings;
 use super::definition::{Definition, Kind, PATH_BYTES_MAX};
 use super::document::{without_mark, without_piece};
 use super::elements::{DocumentFields, counter_document, counter_of, path_inside};
-use super::empty_sums::EmptySums;
 use super::expression::ExpressionPlace;
-use super::number_forms::NumberForms;
+use super::number_texts::NumberTexts;
 use super::projector::Projector;
 use super::related::{Fetch, Join, KEY_FIELD, our_fields};
 use super::source::Source;
 use super::source_expressions::SourceExpressions;
 
-/// Number of documents that are examined closely: for the forms of numbers, and for names to suggest for misspelt ones.
+/// Number of documents that are examined closely: for numbers in texts, and for names to suggest for misspelt ones.
 const EXAMINED_CLOSELY: u64 = 100;
-/// Number of documents whose results are compared with those of SQL.
-const COMPARED_WITH_SQL: u64 = 10_000;
 /// Maximum number of field names remembered.
 const NAMES_MAX: usize = 256;
 /// Maximum nesting depth of the field names remembered.
@@ -69,15 +66,13 @@ pub struct Surveyor {
     through_lists: BTreeSet<String>,
     /// The fields that each calculation in an aggregate reads.
     operands: BTreeMap<String, BTreeSet<String>>,
-    number_forms: NumberForms,
-    empty_sums: EmptySums,
+    number_texts: NumberTexts,
     census: Census,
 }
 
 impl Surveyor {
     /// Starts without findings. The projector must have been compiled from this definition for this edition.
     pub fn compile(definition: &Definition, source: usize, projector: Projector, edition: Edition) -> Result<Surveyor> {
-        let empty_sums = EmptySums::new(definition);
         let definition = &*definition.without_formulas()?;
         let operands = definition.operands_of(source, edition)?;
         let census = Census { lacking: definition.fields_of(source, &operands)?, ..Census::default() };
@@ -98,8 +93,7 @@ impl Surveyor {
             element_joins: declared.map(Source::joins_beside_elements).unwrap_or_default(),
             through_lists,
             operands,
-            number_forms: declared.map(|source| NumberForms::new(definition, source)).unwrap_or_default(),
-            empty_sums,
+            number_texts: declared.map(|source| NumberTexts::new(definition, source)).unwrap_or_default(),
             census,
         })
     }
@@ -109,14 +103,9 @@ impl Surveyor {
         let census = &mut self.census;
         census.documents += 1;
 
-        let warnings = (census.documents <= COMPARED_WITH_SQL).then(BTreeSet::new);
-        let mut findings = Findings { warnings, ..Findings::default() };
+        let mut findings = Findings::default();
         let parts = self.projector.examine(self.source, key, value, &mut findings);
-        if parts.is_ok() {
-            let sums = &mut self.empty_sums;
-            findings.summed.drain(..).for_each(|(tag, argument, has_value)| sums.note(tag, argument, has_value));
-        }
-        census.remarks.extend(findings.into_remarks(&self.table));
+        census.remarks.extend(findings.into_remark(&self.table));
 
         if self.table == "orders" && is_row_of_order_service(key) && !parts.as_ref().is_ok_and(Vec::is_empty) {
             let remark = "the table orders also has rows that are no orders: add where = \"!key.startsWith('{')\"";
@@ -127,10 +116,7 @@ impl Surveyor {
             Ok(parts) => {
                 census.belonging += u64::from(!parts.is_empty());
                 if !parts.is_empty() && census.belonging <= EXAMINED_CLOSELY {
-                    self.number_forms.examine(value, &mut census.remarks);
-                }
-                if !parts.is_empty() && census.belonging <= COMPARED_WITH_SQL {
-                    self.number_forms.examine_types(value, &mut census.remarks);
+                    self.number_texts.examine(value, &mut census.remarks);
                 }
             }
             Err(why) => census.unfit.entry(why).or_insert_with(|| (0, key.to_vec())).0 += 1,
@@ -161,8 +147,7 @@ impl Surveyor {
     }
 
     /// Ends the survey, and returns the findings about all added documents.
-    pub fn census(mut self) -> Census {
-        self.census.remarks.extend(self.empty_sums.warnings(&self.census.lacking));
+    pub fn census(self) -> Census {
         self.census
     }
 }

@@ -14,7 +14,7 @@ use super::definition::{BadDocuments, Definition, Function, Kind};
 use super::document::{Document, Scalar, scalar_of, without_mark, without_piece};
 use super::elements::{DocumentFields, Element, counter_document, counter_of};
 use super::key::{self, VIEW_KEY_BYTES_MAX};
-use super::order::{canonical_json, ordering, sort_value};
+use super::order::{canonical_json, canonical_value, numeric, ordering, sort_value};
 use super::source::{PartitionValue, Source};
 use super::source_expressions::{DocumentRun, EvaluatedDocument, SourceExpressions, partition_path};
 use super::spelling::Spelling;
@@ -51,18 +51,12 @@ pub(crate) struct Findings {
     pub distinct: BTreeSet<String>,
     /// Why the first of its values that count as null could not be used.
     pub flaw: Option<String>,
-    /// The warnings about its expressions. `None` if the caller needs none.
-    pub warnings: Option<BTreeSet<String>>,
-    /// If the caller needs warnings: the tag and the argument of each `sum`, and whether the document has a value for it.
-    pub summed: Vec<(Bytes, String, bool)>,
 }
 
 impl Findings {
-    /// The flaw and the warnings, as sentences about the documents of this table.
-    pub fn into_remarks(self, table: &str) -> impl Iterator<Item = String> {
-        let flaw = self.flaw.map(|why| format!("the view uses some documents of {table} only in part: {why}"));
-        flaw.into_iter()
-            .chain(self.warnings.into_iter().flatten().map(move |warning| format!("for {table}, {warning}")))
+    /// The flaw, as a sentence about the documents of this table.
+    pub fn into_remark(self, table: &str) -> Option<String> {
+        self.flaw.map(|why| format!("the view uses some documents of {table} only in part: {why}"))
     }
 }
 
@@ -156,8 +150,8 @@ impl Contributor {
 
     /// The tag that the field `partition_by` gives, whether or not the document belongs to the view.
     pub fn plain_tag(&self, value: &[u8]) -> Option<String> {
-        let text = key::text_of(scalar_of(Document::parse(value).ok()?.raw(&self.declared.partition_by)?)?)?;
-        Some(key::tag_of_text(&text))
+        let scalar = scalar_of(Document::parse(value).ok()?.raw(&self.declared.partition_by)?)?;
+        Some(key::tag_of_text(&key::text_in_tag(scalar, self.edition)?))
     }
 
     /// The contributions of a source row, in the order of their tags. Empty if it does not belong to the view.
@@ -198,7 +192,7 @@ impl Contributor {
         fields.element_joins = &self.element_joins;
 
         let mut input = SourceRow { key, value, piece, fields };
-        let run = DocumentRun { key, fields: &input.fields, zones: &self.zones, warnings: findings.warnings.as_mut() };
+        let run = DocumentRun { key, fields: &input.fields, zones: &self.zones };
         let EvaluatedDocument { elements, computed } = self.expressions.evaluate(run)?;
         if elements.is_empty() {
             return Ok(Vec::new());
@@ -236,7 +230,7 @@ impl Contributor {
     ) -> Result<BTreeMap<String, Vec<Element<'a>>>> {
         let mut by_tag: BTreeMap<String, Vec<Element<'a>>> = BTreeMap::new();
         for element in elements {
-            let values = self.partition.iter().map(|TagValue { name, path }| tag_text(input, name, path, &element));
+            let values = self.partition.iter().map(|value| value.text(input, &element, self.edition));
             let mut values = match values.collect::<Result<Vec<Cow<'a, str>>>>() {
                 Ok(values) => values,
                 Err(why) => {
@@ -245,7 +239,7 @@ impl Contributor {
                 }
             };
             for path in &self.declared.group_by {
-                values.push(canonical_json(input.fields.scalar(path, &element)?));
+                values.push(canonical_json(input.fields.scalar(path, &element)?, self.edition));
             }
 
             let mut tag = key::tag_of_values(&values.iter().map(|value| &**value).collect::<Vec<&str>>());
@@ -307,7 +301,7 @@ impl Contributor {
         for (place, measure) in self.measures.iter().enumerate() {
             let function = match measure {
                 Measure::CountDistinct(path) => {
-                    part.add_distinct_values(input, path, elements, &mut findings.distinct)?;
+                    part.add_distinct_values(input, path, elements, self.edition, &mut findings.distinct)?;
                     continue;
                 }
                 Measure::CountValues(path) => {
@@ -328,11 +322,8 @@ impl Contributor {
             let values = self.values(input, path, elements);
             if matches!(function, Function::Sum(_) | Function::Avg(_)) {
                 let (sum, count) = self.sum(input, path, values)?;
-                if findings.warnings.is_some() {
-                    findings.summed.push((part.tag.clone(), path.to_owned(), count > 0));
-                }
                 part.sums.push(sum);
-                part.sums.extend(matches!(function, Function::Avg(_)).then(|| counted(count)));
+                part.sums.extend(function.counts_values(self.edition).then(|| counted(count)));
                 continue;
             }
 
@@ -353,6 +344,12 @@ impl Contributor {
                     part.add_row(input, rest, Bytes::copy_from_slice(raw.as_bytes()))?;
                 }
             }
+        }
+
+        // `steps::labels` reads these counts.
+        for path in self.declared.group_by.iter().filter(|_| self.edition.gives_sql_results()) {
+            let values = elements.iter().filter_map(|element| scalar_of(input.fields.raw(path, element)?));
+            part.sums.push(counted(values.filter(|value| matches!(value, Scalar::Number(_))).count()));
         }
         Ok(())
     }
@@ -394,25 +391,24 @@ impl Contributor {
 
     /// The number in the text of a field. `None` for null.
     fn addend(&self, raw: &str, path: &str) -> Result<Option<Decimal>> {
-        let not_a_number = || format!("the field {path} is not a number");
-        let addend = match scalar_of(raw) {
-            Some(Scalar::Nothing) => return Ok(None),
+        match scalar_of(raw).as_ref().map(|scalar| numeric(scalar, self.edition)) {
+            Some(Scalar::Nothing) => Ok(None),
             Some(Scalar::Number(text)) => {
-                Decimal::nearest(text).ok_or_else(|| format!("the field {path} is too large to be added up"))?
+                Decimal::nearest(text).map(Some).ok_or_else(|| format!("the field {path} is too large to be added up"))
             }
-            Some(Scalar::Text(text)) if Decimal::nearest(&text).is_some() => {
-                return Err(format!("{}; convert its text with decimal(…)", not_a_number()));
-            }
-            _ => return Err(not_a_number()),
-        };
-        Ok(Some(addend))
+            _ => Err(format!("the field {path} is not a number")),
+        }
     }
 }
 
-/// The text of the value in `partition_by` that has this name and path. A row cannot do without it.
-fn tag_text<'a>(input: &SourceRow<'a>, name: &str, path: &'a str, element: &Element<'a>) -> Result<Cow<'a, str>> {
-    let scalar = input.fields.raw(path, element).map(|raw| input.fields.scalar_in(raw, name)).transpose()?;
-    scalar.and_then(key::text_of).ok_or_else(|| format!("the field {name} is missing or empty"))
+impl TagValue {
+    /// The text of this value in the tag of an element. A row cannot do without it.
+    fn text<'a>(&'a self, input: &SourceRow<'a>, element: &Element<'a>, edition: Edition) -> Result<Cow<'a, str>> {
+        let TagValue { name, path } = self;
+        let scalar = input.fields.raw(path, element).map(|raw| input.fields.scalar_in(raw, name)).transpose()?;
+        let text = scalar.and_then(|scalar| key::text_in_tag(scalar, edition));
+        text.ok_or_else(|| format!("the field {name} is missing or empty"))
+    }
 }
 
 impl Contribution {
@@ -423,12 +419,17 @@ impl Contribution {
         input: &SourceRow<'a>,
         path: &'a str,
         elements: &[Element<'a>],
+        edition: Edition,
         distinct: &mut BTreeSet<String>,
     ) -> Result<()> {
         for raw in elements.iter().flat_map(|element| input.fields.values(path, element)) {
-            // A computed object has one spelling. It holds the values of `count_distinct(a, b)`.
+            // A computed object holds the values of `count_distinct(a, b)`.
             let is_object = raw.starts_with('{') && input.fields.is_computed(path);
-            let json = if is_object { raw.into() } else { canonical_json(input.fields.scalar_in(raw, path)?) };
+            let json = if is_object {
+                canonical_value(raw, edition)
+            } else {
+                canonical_json(input.fields.scalar_in(raw, path)?, edition)
+            };
             if json == "null" {
                 continue;
             }
@@ -485,7 +486,7 @@ fn extreme<'a>(
             continue;
         }
 
-        let order = order_of(&sort_value(&scalar, edition), false, path)?;
+        let order = order_of(&sort_value(&numeric(&scalar, edition), edition), false, path)?;
         if found.as_ref().is_none_or(|(known, _)| if greatest { order > *known } else { order < *known }) {
             found = Some((order, raw));
         }

@@ -8,14 +8,16 @@ use trivet_base::types::{Error, Result};
 
 use super::decimal::Decimal;
 use super::definition::{AGGREGATES_MAX, PATH_BYTES_MAX, SOURCES_MAX};
+use super::groups::GROUP_FIELDS_MAX;
 use super::key::{self, VIEW_KEY_BYTES_MAX};
 use super::source::PARTITION_VALUES_MAX;
 
 const FORMAT: u8 = 1;
 /// Added to the kind of a value if the next byte is [`GroupValue::shares_with`].
 const SHARES_MEMBERS: u8 = 128;
-/// Maximum number of values in the row of a group, besides the first value of the tag.
-const VALUES_MAX: usize = AGGREGATES_MAX + PARTITION_VALUES_MAX - 1;
+/// Maximum number of values in the row of a group. Besides its aggregates, a visible row has the further values of its
+/// tag, and a hidden one a count for each field of `group_by`.
+const VALUES_MAX: usize = AGGREGATES_MAX + PARTITION_VALUES_MAX + GROUP_FIELDS_MAX;
 /// Approximate memory of an effect or of one of its values, besides texts, in bytes.
 const FIXED_BYTES: usize = 64;
 
@@ -84,7 +86,7 @@ impl GroupValue {
 pub enum FunctionKind {
     /// The number of documents.
     Count,
-    /// The sum of a field. A view with `count_distinct` keeps its counts as sums too.
+    /// A sum that is 0 without values, such as a count.
     Sum,
     /// The least value of a field.
     Min,
@@ -94,6 +96,8 @@ pub enum FunctionKind {
     Avg,
     /// The next value of a tag that has several.
     Label,
+    /// The sum of a field, or null without values. It has the two sums of an average.
+    SumOrNull,
 }
 
 impl FunctionKind {
@@ -101,7 +105,7 @@ impl FunctionKind {
     pub fn sums(self) -> usize {
         match self {
             FunctionKind::Sum => 1,
-            FunctionKind::Avg => 2,
+            FunctionKind::Avg | FunctionKind::SumOrNull => 2,
             FunctionKind::Count | FunctionKind::Min | FunctionKind::Max | FunctionKind::Label => 0,
         }
     }
@@ -227,6 +231,7 @@ fn take_group_value(from: &mut Bytes) -> Option<GroupValue> {
         3 => FunctionKind::Max,
         4 => FunctionKind::Avg,
         5 => FunctionKind::Label,
+        6 => FunctionKind::SumOrNull,
         _ => return None,
     };
     Some(GroupValue { name: take_text(from)?, what, shares_with })

@@ -8,7 +8,7 @@ use super::paths::{OrderBy, check_order_by, check_path};
 use super::source::{PartitionValue, Source, last_step};
 
 /// Maximum number of fields in `group_by`.
-const GROUP_FIELDS_MAX: usize = 8;
+pub(crate) const GROUP_FIELDS_MAX: usize = 8;
 
 impl Definition {
     /// The names of the values of `group_by` in the rows, taken from the first source.

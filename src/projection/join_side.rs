@@ -185,8 +185,7 @@ impl JoinSide {
         let passes = match &self.condition {
             None => true,
             Some(condition) => {
-                let warnings = findings.warnings.as_mut();
-                let run = DocumentRun { key: input.key, fields: &fields, zones: &self.values.zones, warnings };
+                let run = DocumentRun { key: input.key, fields: &fields, zones: &self.values.zones };
                 let passes = condition.evaluate(run).map(|document| !document.elements.is_empty());
                 passes.map_err(|why| fields.note_flaw(why)).unwrap_or_default()
             }

@@ -53,7 +53,7 @@ impl JoinValueReader {
             return Err(format!("join.{} needs a list of at most {ELEMENTS_MAX} elements in {list}", self.name));
         }
 
-        let run = DocumentRun { key, fields: &fields, zones: &self.zones, warnings: None };
+        let run = DocumentRun { key, fields: &fields, zones: &self.zones };
         let EvaluatedDocument { elements, computed } = self.computed.evaluate(run)?;
         fields.computed = &computed;
 

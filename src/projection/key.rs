@@ -21,9 +21,10 @@ use std::borrow::Cow;
 
 use bytes::Bytes;
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::types::{percent_decoded, percent_encoded};
+use trivet_base::types::{Edition, percent_decoded, percent_encoded};
 
 use super::document::Scalar;
+use super::order::matching_text;
 
 /// Longest key of a view, in bytes.
 pub const VIEW_KEY_BYTES_MAX: usize = 4_096;
@@ -53,8 +54,8 @@ pub fn hidden_prefix(key: &[u8]) -> Option<&[u8]> {
     key.get(..close + 2).filter(|prefix| close > 1 && prefix.starts_with(b"{") && prefix.ends_with(&[HIDDEN]))
 }
 
-/// The tag of the rows whose `partition_by` field is this text, or a number that is written like it. User 42 and user
-/// `"42"` share the tag `42`; user 42.0 has another tag.
+/// The tag of the rows whose `partition_by` field is this text, or a number with this shortest form. The users 42, 42.0
+/// and `"42"` share the tag `42`.
 pub fn tag_of_text(text: &str) -> String {
     percent_encoded(text.as_bytes())
 }
@@ -94,7 +95,15 @@ pub fn values_of_tag(tag: &[u8], count: usize) -> Vec<String> {
     values
 }
 
-/// The text of a scalar in a tag; `None` for null, an absent field or an empty text.
+/// The text of a scalar in the tag of a view of this edition. `None` as for [`text_of`].
+pub fn text_in_tag(scalar: Scalar<'_>, edition: Edition) -> Option<Cow<'_, str>> {
+    match scalar {
+        Scalar::Number(_) if edition.gives_sql_results() => matching_text(scalar),
+        _ => text_of(scalar),
+    }
+}
+
+/// The text of a scalar as it is written; `None` for null, an absent field or an empty text.
 pub fn text_of(scalar: Scalar<'_>) -> Option<Cow<'_, str>> {
     match scalar {
         Scalar::Nothing => None,

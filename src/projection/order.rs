@@ -4,12 +4,13 @@
 
 use std::borrow::Cow;
 
+use trivet_base::document::Number;
 use trivet_base::types::Edition;
 
 use super::decimal::Digits;
-use super::document::{Scalar, push_text};
+use super::document::{Document, Scalar, elements_of, push_text, scalar_of};
 use super::spelling::Spelling;
-use super::time_order::sort_text;
+use super::time_order::sort_text_of;
 
 const NOTHING: u8 = 0x10;
 const FALSE: u8 = 0x20;
@@ -24,12 +25,21 @@ const HEX_DIGITS: &[u8; 16] = b"0123456789abcdef";
 const ZEROS_MAX: usize = 20;
 
 /// The value by which a scalar sorts. It differs from the scalar only for a time.
-pub fn sort_value<'a>(scalar: &Scalar<'a>, _edition: Edition) -> Scalar<'a> {
+pub fn sort_value<'a>(scalar: &Scalar<'a>, edition: Edition) -> Scalar<'a> {
     let sorted = match scalar {
-        Scalar::Text(text) => sort_text(text),
+        Scalar::Text(text) => sort_text_of(text, edition.gives_sql_results()),
         _ => None,
     };
     sorted.map_or_else(|| scalar.clone(), |text| Scalar::Text(text.into()))
+}
+
+/// The scalar where a number is needed: a decimal text becomes its number, and any other scalar stays.
+pub fn numeric<'a>(scalar: &'a Scalar<'_>, edition: Edition) -> Scalar<'a> {
+    let is_decimal = |text: &str| Number::in_text(text.as_bytes()).is_some() && Digits::parse(text).is_some();
+    match scalar {
+        Scalar::Text(text) if edition.gives_sql_results() && is_decimal(text) => Scalar::Number(text),
+        other => other.clone(),
+    }
 }
 
 /// The text by which a scalar matches others in a join: `42`, `42.0` and `"42"` give the same. `None` for null.
@@ -59,12 +69,45 @@ pub fn without_zero_fraction(text: Cow<'_, str>) -> Cow<'_, str> {
     whole.map(|whole| Cow::Owned(whole.to_owned())).unwrap_or(text)
 }
 
-/// The JSON of a scalar, in one spelling for all equal values.
-pub fn canonical_json(scalar: Scalar<'_>) -> Cow<'_, str> {
-    let Scalar::Text(text) = &scalar else { return matching_text(scalar).unwrap_or("null".into()) };
-    let mut json = String::new();
-    push_text(&mut json, text);
-    json.into()
+/// The JSON of a scalar in a group or a distinct count, in one spelling for all equal values. As in a join, a text equals
+/// the number whose shortest form it is.
+pub fn canonical_json(scalar: Scalar<'_>, edition: Edition) -> Cow<'_, str> {
+    let is_number = |text: &str| Number::parse(text.as_bytes()).is_some() && shortest_number(text) == text;
+    match scalar {
+        Scalar::Text(text) if !(edition.gives_sql_results() && is_number(&text)) => {
+            let mut json = String::new();
+            push_text(&mut json, &text);
+            json.into()
+        }
+        other => matching_text(other).unwrap_or("null".into()),
+    }
+}
+
+/// Like [`canonical_json`], for the JSON that an expression has computed. The evaluator limits its depth.
+pub fn canonical_value(computed: &str, edition: Edition) -> Cow<'_, str> {
+    if !edition.gives_sql_results() {
+        return computed.into();
+    }
+    if let Some(scalar) = scalar_of(computed) {
+        return canonical_json(scalar, edition);
+    }
+
+    let field = |(name, raw): (&str, &str)| {
+        let mut json = String::new();
+        push_text(&mut json, name);
+        format!("{json}:{}", canonical_value(raw, edition))
+    };
+    match elements_of(computed) {
+        Some(elements) => {
+            let elements: Vec<_> = elements.into_iter().map(|raw| canonical_value(raw, edition)).collect();
+            format!("[{}]", elements.join(",")).into()
+        }
+        None => {
+            let fields: Vec<_> =
+                Document::parse(computed.as_bytes()).unwrap_or_default().entries().map(field).collect();
+            format!("{{{}}}", fields.join(",")).into()
+        }
+    }
 }
 
 /// A number with too many digits to compare stays as it is written.

@@ -1,19 +1,25 @@
 //! The owner of a document: the field whose value is its tag in the local views of its table.
 //!
-//! Shards call [`OwnerPath::slot_of`] while they apply a write, so its results belong to the format of the log. It must
-//! also give the slot of the tag that a view derives from the same path.
+//! Shards call [`OwnerPath::slots_of`] while they apply a write, so its results belong to the format of the log. It must
+//! also give the slot of the tag that a view derives from the same path. The owner `42.0` has the tag of 42
+//! only with SQL's results, so the path in the log says whether it has that slot too.
+
+use std::borrow::Cow;
 
 use trivet_base::keyspace::slot;
-use trivet_base::types::{Error, Result, Slot};
+use trivet_base::types::{Error, Level, Result, Slot};
 
 use super::definition::Definition;
-use super::document::{Document, scalar_of};
+use super::document::{Document, Scalar, scalar_of};
 use super::excerpt::shortened;
 use super::key::{tag_of_text, text_of};
+use super::order::matching_text;
 use super::paths::check_path;
 
 /// Characters of expressions, lists and JSONPath. A path with one of them is almost surely a mistake.
 const NOT_IN_PATHS: &str = "$[](){}*+=!<>?|&,'\"";
+/// Begins a stored path under which a number also belongs to the owner that its shortest form names.
+const BY_VALUE: char = '=';
 
 /// The path of the field that names the owner of a document, such as `user_id`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,6 +45,11 @@ impl OwnerPath {
         OwnerPath(path.into())
     }
 
+    /// The path that the shards of a cluster at this level check, for the owner that the catalog names.
+    pub fn checked_at(level: Level, owner: &str) -> OwnerPath {
+        OwnerPath(if level >= Level::SQL_RESULTS { format!("{BY_VALUE}{owner}") } else { owner.to_owned() })
+    }
+
     /// The owner with which a view is local. `None` if one document can have rows under other tags, or if the view has
     /// cuts or several sources.
     pub fn of_view(definition: &Definition) -> Option<OwnerPath> {
@@ -50,15 +61,23 @@ impl OwnerPath {
         OwnerPath::parse(path).ok().filter(|_| is_plain)
     }
 
-    /// The path as it was written.
+    /// The path as it was written or stored.
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    /// The slot of the owner's rows in local views. `None` for a value without an owner, which has no such rows.
-    pub fn slot_of(&self, value: &[u8]) -> Option<Slot> {
-        let owner = text_of(scalar_of(Document::parse(value).ok()?.raw(&self.0)?)?)?;
-        Some(slot(tag_of_text(&owner).as_bytes()))
+    /// The slots in which local views can have rows of the owner. There is none for a value without an owner, and a second
+    /// one only for a number that is not in its shortest form.
+    pub fn slots_of(&self, value: &[u8]) -> impl Iterator<Item = Slot> + use<> {
+        let by_value = self.0.strip_prefix(BY_VALUE);
+        let path = by_value.unwrap_or(&self.0);
+        let owner = Document::parse(value).ok().and_then(|document| scalar_of(document.raw(path)?));
+        let slot_of = |text: Cow<'_, str>| slot(tag_of_text(&text).as_bytes());
+
+        let number = owner.clone().filter(|owner| by_value.is_some() && matches!(owner, Scalar::Number(_)));
+        let written = owner.and_then(text_of).map(slot_of);
+        let shortest = number.and_then(matching_text).map(slot_of).filter(|slot| Some(*slot) != written);
+        written.into_iter().chain(shortest)
     }
 }
 
@@ -85,7 +104,6 @@ mod tests {
             (r#""a}b""#, Some("a%7Db")),
             (r#""{a}""#, Some("%7Ba%7D")),
             ("42", Some("42")),
-            ("42.0", Some("42.0")),
             ("true", Some("true")),
             (r#""first","id":"last""#, Some("last")),
             (r#""""#, None),
@@ -95,7 +113,7 @@ mod tests {
         ] {
             let value = format!(r#"{{"user":{{"id":{id}}}}}"#);
             let expected = tag.map(|tag| slot(tag.as_bytes()));
-            assert_eq!(path.slot_of(value.as_bytes()), expected, "{value}");
+            assert_eq!(Vec::from_iter(path.slots_of(value.as_bytes())), Vec::from_iter(expected), "{value}");
 
             for edition in [Edition::Sixth, Edition::NEWEST] {
                 let projector = Projector::compile(&definition, edition).unwrap();
@@ -104,6 +122,17 @@ mod tests {
                 assert_eq!(visible.map(|effect| slot(&effect.tag)), expected, "{value} in {edition:?}");
             }
         }
+    }
+
+    #[test]
+    fn a_number_has_the_slot_of_its_shortest_form_only_under_a_path_that_says_so() {
+        let slots = |level, value: &str| Vec::from_iter(OwnerPath::checked_at(level, "id").slots_of(value.as_bytes()));
+        let [written, shortest] = [slot(b"42.0"), slot(b"42")];
+        assert_eq!(slots(Level::PREVIOUS, r#"{"id":42.0}"#), [written]);
+        assert_eq!(slots(Level::NEWEST, r#"{"id":42.0}"#), [written, shortest]);
+        assert_eq!(slots(Level::NEWEST, r#"{"id":"42.0"}"#), [written]);
+        assert_eq!(slots(Level::NEWEST, r#"{"id":42}"#), [shortest]);
+        assert!(NOT_IN_PATHS.contains(BY_VALUE), "no path that a release has stored may begin so");
     }
 
     #[test]

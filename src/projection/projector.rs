@@ -83,6 +83,7 @@ impl Projector {
         let values = measures.map(|((name, measure), shares_with)| {
             let what = match measure {
                 Measure::Function(Function::Count) if !counts_distinct => FunctionKind::Count,
+                Measure::Function(sum @ Function::Sum(_)) if sum.counts_values(edition) => FunctionKind::SumOrNull,
                 Measure::Function(Function::Count | Function::Sum(_)) => FunctionKind::Sum,
                 Measure::CountDistinct(_) | Measure::CountValues(_) => FunctionKind::Sum,
                 Measure::Formula => unreachable!("the plan has replaced each formula by its functions"),
@@ -93,7 +94,10 @@ impl Projector {
             GroupValue { name, what, shares_with }
         });
 
-        // The rows of hidden groups have no labels. Their reader takes these from the tag.
+        // The rows of hidden groups have no labels. Their reader takes these from the tag, and their types from counts.
+        let counted_fields = definition.group_labels().into_iter().filter(|_| edition.gives_sql_results());
+        let number_counts =
+            counted_fields.map(|_| GroupValue { name: String::new(), what: FunctionKind::Sum, shares_with: None });
         let mut labels = definition.labels().into_iter().filter(|_| tag_prefix.is_empty());
         let label = labels.next().unwrap_or_default().to_owned();
         // The labels come last, because the keys of members contain the position of their aggregate.
@@ -102,7 +106,7 @@ impl Projector {
         Ok(Projector {
             label,
             kind: definition.kind,
-            values: values.chain(labels).collect(),
+            values: values.chain(number_counts).chain(labels).collect(),
             parts: definition.sources.iter().filter_map(|source| source.part.clone()).collect(),
             sources: ProjectorSources::Declared { sources: sources.into(), counts_distinct },
             tag_prefix,

@@ -57,11 +57,6 @@ impl RowShape {
         shape
     }
 
-    /// Whether `present` and `absent` take a null at these steps for an absent field, because it means "no match".
-    pub fn null_is_absent(&self, steps: &[String]) -> bool {
-        self.has_at(steps, ShapeContent::Match)
-    }
-
     /// Why a test cannot work in the view `name`, if the definition shows that.
     pub fn warning(&self, name: &str, test: &Predicate<'_>) -> Option<String> {
         let path = &test.written.path;
@@ -80,7 +75,8 @@ impl RowShape {
                 ShapeContent::Typed(types) => Some(held | types),
                 _ => None,
             });
-            return held?.mismatch(test.operand_types, path, &format!("the rows of {name}"));
+            return held
+                .and_then(|held| held.mismatch(test.operands_unlike(held), path, &format!("the rows of {name}")));
         }
 
         let is_absent = test.written.comparison == Comparison::Absent;
@@ -287,9 +283,9 @@ mod tests {
             (ORDERS, "0 present", "no field 0"),
             (ORDERS, "lines absent", "write `lines.0 absent`"),
             (TOTALS, "total > 1", "no field total, only id, day, orders, spent, last:"),
-            (TOTALS, "orders = \"1\"", "orders holds numbers in the rows of v, but is compared with a text"),
+            (TOTALS, "orders = many", "orders holds numbers in the rows of v, but is compared with a text"),
             (TOTALS, "spent in 1,a", "spent holds numbers"),
-            (TOTALS, "id = 42", "id holds texts"),
+            (TOTALS, "id = true", "id holds texts"),
             (PARTS, "n > 0", "no field n, only base, stock.n:"),
             (PARTS, "stock.m > 0", "no field stock.m"),
         ] {
@@ -321,6 +317,7 @@ mod tests {
             (titles, &["items.product.title = a", "items.product absent"][..]),
             (ORDERS, &["to present", "to.city.x = 1", "to.0.city = a", "items.0.id = 1", "payment.any > 1"][..]),
             (ORDERS, &["lines.0 absent", "lines.product.title = a", "customer.name = a", "customer absent"]),
+            (TOTALS, &["orders = \"1\"", "id = 42"]),
             (TOTALS, &["orders > 1", "spent = null", "last > a", "last > 1", "day = 1", "id = a", "id absent"]),
             (PARTS, &["base.any = 1", "stock absent", "stock.n > 1"]),
             (elements, &["items.net > 1", "items.0.product.title = a", "product absent"]),
@@ -330,16 +327,5 @@ mod tests {
             tests.iter().for_each(|test| assert_eq!(warning(&shape, test), None, "{test}"));
         }
         assert!(!gives_number("sum(a) > 1 ? 'many' : max(b)") && !gives_number("count > 1"));
-    }
-
-    #[test]
-    fn a_missing_match_is_absent() {
-        let shape = shape(ORDERS);
-        for path in ["payment", "customer", "lines.product", "lines.1.product"] {
-            assert!(shape.null_is_absent(&extended(&[], path)), "{path}");
-        }
-        for stored in ["id", "payment.method", "customer.name"] {
-            assert!(!shape.null_is_absent(&extended(&[], stored)), "{stored}");
-        }
     }
 }

@@ -50,8 +50,6 @@ pub struct DocumentRun<'r, 'a> {
     pub key: &'r [u8],
     pub fields: &'r DocumentFields<'a>,
     pub zones: &'r TimeZones,
-    /// Collects warnings about results that differ from SQL's, if the caller wants them.
-    pub warnings: Option<&'r mut BTreeSet<String>>,
 }
 
 /// The path that reads the expression at this position of `partition_by`. No definition can name it.
@@ -86,7 +84,8 @@ impl SourceExpressions {
     /// Compiles the `where` of a join.
     pub fn of_condition(written: &str, edition: Edition) -> types::Result<SourceExpressions> {
         check_edition(edition)?;
-        let expression = compile(written, &ExpressionUsage::default(), ExpressionNames::default())?;
+        let mut expression = compile(written, &ExpressionUsage::default(), ExpressionNames::default())?;
+        expression.follow(edition);
         let condition = NamedExpression { name: String::new(), expression, is_per_element: false };
         Ok(SourceExpressions { condition: Some(condition), ..SourceExpressions::default() })
     }
@@ -126,6 +125,7 @@ impl SourceExpressions {
             }
         }
 
+        all.condition.iter_mut().chain(&mut all.computed).for_each(|named| named.expression.follow(edition));
         all.replace_lists_by_totals(definition, source);
         Ok(all)
     }
@@ -227,7 +227,7 @@ impl SourceExpressions {
 
     /// Selects the elements of a document, and computes their fields. An error says why the document is bad. A value
     /// that cannot be computed is null, and the fields of the run note why.
-    pub fn evaluate<'a>(&'a self, mut run: DocumentRun<'_, 'a>) -> Result<EvaluatedDocument<'a>, String> {
+    pub fn evaluate<'a>(&'a self, run: DocumentRun<'_, 'a>) -> Result<EvaluatedDocument<'a>, String> {
         let (first, others) = self.computed.split_at(self.before_condition);
         let mut document = EvaluatedDocument::default();
 
@@ -250,7 +250,7 @@ impl SourceExpressions {
 }
 
 impl<'a> DocumentRun<'_, 'a> {
-    fn compute(&mut self, all: &'a [NamedExpression], document: &mut EvaluatedDocument<'a>) -> Result<(), String> {
+    fn compute(&self, all: &'a [NamedExpression], document: &mut EvaluatedDocument<'a>) -> Result<(), String> {
         for NamedExpression { name, expression, is_per_element } in all {
             let elements = &document.elements[..];
             // A field of a document can have a name such as `km/h`.
@@ -266,7 +266,6 @@ impl<'a> DocumentRun<'_, 'a> {
             for element in if *is_per_element { elements } else { &elements[..1] } {
                 let Outcome { result, failure } = evaluator.json(element);
                 self.note(expression, failure)?;
-                self.warn(expression, &mut evaluator, |in_sql| in_sql.json(element).result != result);
                 self.fields.produce(result.len())?;
                 texts.resize(element.index, String::new());
                 texts.push(result);
@@ -277,7 +276,7 @@ impl<'a> DocumentRun<'_, 'a> {
     }
 
     /// Keeps the elements that pass the condition. The document is bad if a failure has cost it all its elements.
-    fn select(&mut self, condition: &Expression, document: &mut EvaluatedDocument<'a>) -> Result<(), String> {
+    fn select(&self, condition: &Expression, document: &mut EvaluatedDocument<'a>) -> Result<(), String> {
         let mut evaluator = Evaluator::new(condition, self.key, self.fields.document(), &document.computed, self.zones);
         let mut rejected = Vec::new();
         let mut is_undecided = false;
@@ -285,7 +284,6 @@ impl<'a> DocumentRun<'_, 'a> {
             let Outcome { result, failure } = evaluator.test(element);
             let passes = result == Some(true);
             self.note(condition, failure)?;
-            self.warn(condition, &mut evaluator, |in_sql| (in_sql.test(element).result == Some(true)) != passes);
             is_undecided |= failure.is_some() || result.is_none();
             rejected.extend((!passes).then_some(element.index));
         }
@@ -305,38 +303,6 @@ impl<'a> DocumentRun<'_, 'a> {
         }
         self.fields.note_flaw(why);
         Ok(())
-    }
-
-    /// Warns if the last result of the evaluator `differs` from the one that it gives under SQL's rules.
-    fn warn<'e>(
-        &mut self,
-        expression: &Expression,
-        evaluator: &mut Evaluator<'e>,
-        differs: impl FnOnce(&mut Evaluator<'e>) -> bool,
-    ) {
-        let Some(warnings) = &mut self.warnings else { return };
-        let place = &expression.place;
-        if evaluator.has_compared_types {
-            warnings.insert(format!(
-                "{place} compares values of different types, which are never equal, such as 42 and \"42\"; convert \
-                 one with string(FIELD) or decimal(FIELD), and search a list with `in`"
-            ));
-        }
-        if evaluator.has_compared_midnight {
-            warnings.insert(format!(
-                "{place} compares a day with its own midnight, which as a text is later; to make them equal, write \
-                 timestamp(FIELD), and to compare days, write date(FIELD)"
-            ));
-        }
-
-        let follows_sql = std::mem::replace(&mut evaluator.follows_sql, true);
-        if std::mem::take(&mut evaluator.has_compared_null) && differs(evaluator) {
-            warnings.insert(format!(
-                "{place} compares a field that holds null, and gets true or false where SQL gets null; say what null \
-                 means: test has(FIELD) first, or write coalesce(FIELD, DEFAULT)"
-            ));
-        }
-        evaluator.follows_sql = follows_sql;
     }
 }
 

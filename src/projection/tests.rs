@@ -8,6 +8,7 @@ mod history;
 mod lists;
 mod omissions;
 mod reference;
+mod sql_results;
 mod times;
 mod unchanged;
 

@@ -2,7 +2,8 @@
 //!
 //! As written, `…00Z` sorts after `…00.1Z`, and offsets do not sort at all. The *sort text* of a time is the time in
 //! UTC, without a zone and without trailing zeros: `2030-01-01T12:00:00.1`. It is still a text, so a prefix such as
-//! `2030-01` bounds it, and `-infinity` and `infinity` sort before and after it as they are.
+//! `2030-01` bounds it, and `-infinity` and `infinity` sort before and after it as they are. As in SQL, a day
+//! equals its midnight.
 
 use super::time_text::{TimeReader, TimeText, YEAR_DIGITS_MAX};
 
@@ -14,13 +15,36 @@ const LONG: char = ':';
 const BEFORE_REST: char = '!';
 /// Ends a negative duration. It sorts after a further digit, and after the point.
 const AFTER_NEGATIVE: char = '~';
+const MIDNIGHT: &str = "00:00:00";
 const DAY_MINUTES: i64 = 24 * 60;
 const YEAR_OFFSET: i32 = 10_i32.pow(YEAR_DIGITS_MAX as u32);
 
 /// The text by which a time sorts. `None` for any other text, which sorts as it is.
 pub fn sort_text(text: &str) -> Option<String> {
+    sort_text_of(text, true)
+}
+
+/// Like [`sort_text`]. Without `gives_sql_results`, a day sorts before its midnight, and a minute before its first second.
+pub(crate) fn sort_text_of(text: &str, gives_sql_results: bool) -> Option<String> {
     let time = TimeText::parse(text).and_then(TimeText::in_utc);
-    time.map(of_time).or_else(|| of_duration(text)).or_else(|| of_zoned_clock(text)).or_else(|| of_prefix(text))
+    let sorted =
+        time.map(of_time).or_else(|| of_duration(text)).or_else(|| of_zoned_clock(text)).or_else(|| of_prefix(text));
+    if !gives_sql_results {
+        return sorted;
+    }
+
+    // Midnight takes the text of its day, and not the reverse, so that a day stays a prefix of all that begins with it.
+    match sorted.as_deref().unwrap_or(text).split_once('T') {
+        Some((day, _)) if sorted.is_none() && TimeText::parse(day).is_none_or(|day| day.clock.is_some()) => None,
+        Some((day, clock)) if MIDNIGHT.starts_with(clock) => Some(day.to_owned()),
+        Some((day, clock)) if is_minute(clock) => Some(format!("{day}T{clock}:00")),
+        _ => sorted,
+    }
+}
+
+fn is_minute(clock: &str) -> bool {
+    let mut reader = TimeReader(clock);
+    reader.number_after("", 23).and_then(|_| reader.number_after(":", 59)).is_some() && reader.0.is_empty()
 }
 
 fn of_time(time: TimeText<'_>) -> String {

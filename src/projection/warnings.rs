@@ -58,21 +58,12 @@ impl Definition {
         self.remarks(&[], Edition::NEWEST)
     }
 
-    /// Warns of calculations that the view does not compute, of divisions that lose their fraction, of
-    /// unused computed fields and joins, and of the values in documents. `found` holds the findings about the sources.
+    /// Warns of calculations that the view does not compute, of unused computed fields and joins, and of the values in
+    /// documents. `found` holds the findings about the sources.
     /// This parses expressions.
     pub fn remarks(&self, found: &[&Census], edition: Edition) -> Vec<String> {
         let Ok(grouped) = self.without_formulas() else { return Vec::new() };
         let mut remarks = grouped.uncomputed_calculations(found);
-
-        let expressions = grouped.compile_expressions(edition).unwrap_or_default();
-        remarks.extend(expressions.iter().filter(|expression| expression.may_truncate()).map(|expression| {
-            format!(
-                "in {}, the division of two whole numbers drops the fraction, so 80 / 100 is 0; write decimal(A) / B to \
-                 keep it, or int(A / B) to drop it",
-                expression.place
-            )
-        }));
 
         for source in &grouped.sources {
             let Ok(expressions) = SourceExpressions::compile(&grouped, source, edition) else { continue };

@@ -17,9 +17,11 @@ use crate::load::connect;
 type FilterModel = (&'static [&'static str], fn(&Value) -> bool);
 
 const FILTERS: [FilterModel; 7] = [
-    (&["total > 100"], |row| row["total"].as_f64() > Some(100.0)),
-    (&["total = 37.0"], |row| row["total"] == 37),
-    (&["total >= 20", "to.city != Bonn"], |row| row["total"].as_f64() >= Some(20.0) && row["to"]["city"] != "Bonn"),
+    (&["total > 100"], |row| total(row) > Some(100.0)),
+    (&["total = 37.0"], |row| total(row) == Some(37.0)),
+    (&["total >= 20", "to.city != Bonn"], |row| {
+        total(row) >= Some(20.0) && row["to"]["city"].as_str().is_some_and(|city| city != "Bonn")
+    }),
     (&["to.city < C"], |row| row["to"]["city"].as_str().is_some_and(|city| city < "C")),
     (&["to absent"], |row| row.is_object() && row.get("to").is_none()),
     (&["to.city in Bonn,Köln"], |row| row["to"]["city"] == "Bonn" || row["to"]["city"] == "Köln"),
@@ -38,6 +40,11 @@ fn tests(texts: &[&str]) -> Vec<FieldTest> {
 
 fn document(row: &Row) -> Value {
     serde_json::from_slice(row.value.as_deref().expect("a value")).unwrap_or_default()
+}
+
+/// The total of a row, which can be a decimal text.
+fn total(row: &Value) -> Option<f64> {
+    row["total"].as_f64().or_else(|| row["total"].as_str()?.parse().ok())
 }
 
 fn sample(number: usize) -> String {
@@ -200,12 +207,13 @@ async fn a_filter_gets_one_warning_if_no_row_of_any_page_or_shard_could_answer_i
 
     for (test, count, warning) in [
         ("coupon absent", 39, None),
-        ("coupon != y", 40, Some("rows without a value in coupon pass")),
-        ("at != later", 40, None),
+        ("coupon != y", 1, None),
+        ("at != later", 1, None),
+        ("total > 1", 39, None),
         ("items.id = tea", 1, None),
         ("cupon absent", 40, Some("no examined row has the field cupon")),
         ("items.name = tea", 0, Some("no examined row has the field items.name")),
-        ("total > 1", 0, Some("total holds texts in the examined rows, but is compared with a number")),
+        ("total = true", 0, Some("total holds texts in the examined rows, but is compared with a boolean")),
     ] {
         let check = |warnings: &[String]| {
             assert_eq!(warnings.len(), usize::from(warning.is_some()), "{test}: {warnings:?}");
@@ -250,8 +258,8 @@ async fn a_view_warns_of_filters_and_conditions_that_cannot_work_and_a_missing_m
         (&["1", "--filter", "line absent"][..], 6, ""),
         (&["1", "--filter", "line = null"], 6, ""),
         (&["1", "--filter", "line present"], 1, ""),
-        (&["1", "--filter", "note present"], 1, ""),
-        (&["1", "--filter", "day != 1"], 7, "the rows of mine have no field day, only id, line, note:"),
+        (&["1", "--filter", "note present"], 0, ""),
+        (&["1", "--filter", "day != 1"], 0, "the rows of mine have no field day, only id, line, note:"),
         (&["nobody", "--filter", "day = 1"], 0, "no field day"),
         (&["1", "--filter", "line.sum > 1"], 0, "no examined row has the field line.sum"),
         (&["1", "--where", "day > 3"], 0, ""),

@@ -29,13 +29,15 @@ async fn the_node_warns_of_a_view_and_compares_its_definition() {
     let admin = client.admin();
     client.table("t").put("a", r#"{"user":17850.0,"total":"9.90"}"#).await.expect("written");
 
+    let by_text = "name = 'w'\nkind = 'rekeyed'\nshards = 1\nsources = [{ table = 't', partition_by = 'user', order_by = ['total'] }]";
+    assert_warns(admin.create_view(NewView::of(by_text)).await.expect("created"), &["numbers as texts"]);
+    assert_warns(admin.view("w").await.expect("described"), &["numbers as texts"]);
+
     let definition = totals("user", "max(total)");
-    let forms = ["numbers as texts", "whole numbers with a point"];
-    assert_warns(admin.create_view(NewView::of(&definition)).await.expect("created"), &forms);
-    assert_warns(admin.view("v").await.expect("described"), &forms);
-    eventually("a lookup suggests the other spelling", || async {
-        let said = cluster.trivet(&["lookup", "v", "17850"]);
-        if said.err.contains("did you mean 17850.0?") { Ok(()) } else { Err(said) }
+    assert_warns(admin.create_view(NewView::of(&definition)).await.expect("created"), &[]);
+    eventually("a lookup suggests the shortest form", || async {
+        let said = cluster.trivet(&["lookup", "v", "17850.0"]);
+        if said.err.contains("did you mean 17850?") { Ok(()) } else { Err(said) }
     })
     .await;
 

@@ -2,8 +2,8 @@
 
   TRIVET_BINARY=path/to/trivet tests/expressions/run [--seed N] [--rounds N]
 
-The documents have nulls, missing fields and mixed types. Each result must be the one of SQL with the differences that
-docs/reference/views.md lists. If it is not the one of plain SQL, the node must have warned when it created the view.
+It does the same for aggregates, groups, joins, lookups and the filters of reads. The documents have nulls, missing
+fields, mixed types, numbers in texts, and times in several forms. Each result must be the one of SQL.
 The last line is "expressions: N passed, N failed", and counts each expression in each place.
 """
 
@@ -13,8 +13,10 @@ import os
 import signal
 import sys
 import tempfile
+from collections import Counter
 from collections.abc import Callable
 from contextlib import closing
+from itertools import product
 from pathlib import Path
 from random import Random
 from typing import Any
@@ -23,14 +25,15 @@ from urllib.parse import unquote
 import duckdb  # type: ignore[import-not-found]
 from local_cluster import Cluster
 from shell import Answer, Fault, Shell
-from terms import Drawer, Rules, Term, draw_document
+from terms import TIMES, Drawer, Term, column, draw_document, draw_filter
 
 DOCUMENTS = 60
 # A view has at most this many sources and joins, so it can test as many expressions.
 BATCH = 8
 DEPTH = 3
+AGGREGATES_MAX = 16
 CALCULATION_BYTES_MAX = 256
-SCALAR_FIELDS = ["a", "b", "divisor", "s", "t", "f"]
+SCALAR_FIELDS = ["a", "b", "divisor", "s", "t", "f", "price", "at", "due", "ms"]
 COMMAND_SECONDS = 120
 
 # The result of an expression for each document, by its id.
@@ -40,6 +43,11 @@ Results = dict[int, Any]
 def same(found: Any, expected: Any) -> bool:
     """Whether two results are equal. Unlike in Python, true is not 1."""
     return bool(found == expected) and isinstance(found, bool) == isinstance(expected, bool)
+
+
+def number_of(value: Any) -> float | None:
+    """The number in a value of a row, which shows a label, a minimum and a maximum as a document has written it."""
+    return None if value is None else float(value)
 
 
 def tag_text(value: Any) -> str | None:
@@ -58,12 +66,11 @@ class Comparison:
         self.shell, self.random = shell, random
         self.documents = [{"id": number, **draw_document(random)} for number in range(DOCUMENTS)]
         self.database = duckdb.connect()
+        self.database.execute("SET TimeZone = 'UTC'")
         self.database.execute("CREATE TABLE documents (id INTEGER, j JSON)")
         rows = [(document["id"], json.dumps(document)) for document in self.documents]
         self.database.executemany("INSERT INTO documents VALUES (?, ?)", rows)
-
-        self.warnings: list[str] = []
-        self.passed = self.failed = self.warned = 0
+        self.passed = self.failed = 0
 
     def load(self) -> None:
         """Fills the tables t0 to t7 with the documents, and the table lists with one list of them."""
@@ -88,104 +95,145 @@ class Comparison:
         self._check_join_conditions(tests)
         self._check_join_values([drawer.number(self.random.randint(1, DEPTH)) for _ in range(BATCH)])
         self._check_formulas()
+        self._check_totals([drawer.number(self.random.randint(0, 1)) for _ in range(BATCH)])
+        self._check_filters([draw_filter(self.random) for _ in range(2 * BATCH)])
+
+    def check_stored_values(self) -> None:
+        """Tests the places that read a path, with numbers and times in several forms."""
+        price, code = column("price", "DOUBLE"), column("code", "DOUBLE")
+        aggregates = {name: f"{name}(price)" for name in ("sum", "min", "max")} | {"codes": "count_distinct(code)"}
+        totals = f"sum({price}), min({price}), max({price}), count(DISTINCT {code})"
+        for setting, path in [("partition_by", "code"), ("group_by", "code"), ("group_by", "a"), ("group_by", "id")]:
+            rows = self._view("aggregate", [{"table": "t0", setting: path}], aggregates=aggregates)
+            found = [tuple(number_of(row[name]) for name in (path, *aggregates)) for row in rows]
+            having = "HAVING value IS NOT NULL" if setting == "partition_by" else ""
+            query = f"SELECT {column(path, 'DOUBLE')} AS value, {totals} FROM documents GROUP BY value {having}"
+            self._judge_rows(f"totals with {setting} = {path}", found, query)
+
+        join = {"same": {"table": "t1", "on": {"code": "code"}, "many": True}}
+        rows = self._view("rekeyed", [{"table": "t0", "join": join}])
+        found = [(row["id"], match["id"]) for row in rows for match in row["same"]]
+        codes = f"(SELECT id, {code} AS code FROM documents)"
+        self._judge_rows("a join", found, f"SELECT one.id, other.id FROM {codes} one JOIN {codes} other USING (code)")
+
+        self._create("rekeyed", [{"table": "t0", "partition_by": "code", "order_by": ["at"]}])
+        for time, sign in product(TIMES, ["=", "<", "<=", ">", ">="]):
+            lines = self._succeed("lookup", "v", "42", "--where", f"at {sign} {json.dumps(time)}").lines()
+            found = [(json.loads(line["value"])["id"],) for line in lines]
+            query = f"SELECT id FROM documents WHERE {code} = 42 AND {column('at', 'TIMESTAMPTZ')} {sign} '{time}'"
+            self._judge_rows(f"a lookup with at {sign} {time}", found, query)
+        self._succeed("view", "drop", "v")
 
     def _check_fields(self, terms: list[Term]) -> None:
         for place, table, variable, more in [("fields", "t0", "doc", {}), ("item", "lists", "item", {"for_each": "all"})]:
-            fields = {f"x{number}": term.cel.replace("doc.", f"{variable}.") for number, term in enumerate(terms)}
+            fields = {f"x{number}": term.written.replace("doc.", f"{variable}.") for number, term in enumerate(terms)}
             fields["number"] = f"{variable}.id"
             rows = self._view("rekeyed", [{"table": table, "fields": fields, "include": list(fields), **more}])
             for number, term in enumerate(terms):
                 found = {row["number"]: row[f"x{number}"] for row in rows}
-                self._judge(place, term, Rules.FIELD, found, f"`fields.x{number}`")
+                self._judge(place, term, found)
 
     def _check_aggregates(self, terms: list[Term]) -> None:
-        terms = [term for term in terms if len(term.cel) <= CALCULATION_BYTES_MAX and "doc." in term.cel]
-        aggregates = {f"x{number}": f"max({term.cel})" for number, term in enumerate(terms)}
+        terms = [term for term in terms if len(term.written) <= CALCULATION_BYTES_MAX and "doc." in term.written]
+        aggregates = {f"x{number}": f"max({term.written})" for number, term in enumerate(terms)}
         rows = self._view("aggregate", [{"table": "t0", "group_by": "id"}], aggregates={**aggregates, "n": "count"})
         for number, term in enumerate(terms):
             found = {row["id"]: row[f"x{number}"] for row in rows}
-            self._judge("an aggregate", term, Rules.FIELD, found, f"`{term.cel}`")
+            self._judge("an aggregate", term, found)
 
     def _check_partitions(self, terms: list[Term]) -> None:
-        sources = [{"table": f"t{copy}", "partition_by": {"x": term.cel}} for copy, term in enumerate(terms)]
+        sources = [{"table": f"t{copy}", "partition_by": {"x": term.written}} for copy, term in enumerate(terms)]
         rows = self._view("rekeyed", sources)
         for copy, term in enumerate(terms):
             found = {row["id"]: row["$tag"] for row in rows if row["copy"] == copy}
-            self._judge("partition_by", term, Rules.CONDITION, found, f"for t{copy},", tag_text)
+            self._judge("partition_by", term, found, tag_text)
 
     def _check_groups(self, terms: list[Term]) -> None:
-        sources = [{"table": f"t{copy}", "group_by": ["copy", "id", {"x": term.cel}]} for copy, term in enumerate(terms)]
+        sources = [{"table": f"t{copy}", "group_by": ["copy", "id", {"x": term.written}]} for copy, term in enumerate(terms)]
         rows = self._view("aggregate", sources, aggregates={"n": "count"})
         for copy, term in enumerate(terms):
             found = {row["id"]: row["x"] for row in rows if row["copy"] == copy}
-            self._judge("group_by", term, Rules.FIELD, found, f"for t{copy},")
+            self._judge("group_by", term, found)
 
     def _check_conditions(self, terms: list[Term]) -> None:
-        rows = self._view("rekeyed", [{"table": f"t{copy}", "where": term.cel} for copy, term in enumerate(terms)])
+        rows = self._view("rekeyed", [{"table": f"t{copy}", "where": term.written} for copy, term in enumerate(terms)])
         for copy, term in enumerate(terms):
             found = {row["id"]: True for row in rows if row["copy"] == copy}
-            self._judge("where", term, Rules.CONDITION, found, f"for t{copy},", lambda passes: passes or None)
+            self._judge("where", term, found, lambda passes: passes or None)
 
     def _check_join_conditions(self, terms: list[Term]) -> None:
-        joins = {f"j{number}": {"table": "t1", "on": {"id": "id"}, "where": it.cel} for number, it in enumerate(terms)}
+        joins = {f"j{number}": {"table": "t1", "on": {"id": "id"}, "where": it.written} for number, it in enumerate(terms)}
         rows = self._view("rekeyed", [{"table": "t0", "join": joins}])
         for name, term in zip(joins, terms, strict=True):
             found = {row["id"]: True for row in rows if row[name]}
-            self._judge("a join's where", term, Rules.CONDITION, found, f"join.{name}:", lambda passes: passes or None)
+            self._judge("a join's where", term, found, lambda passes: passes or None)
 
     def _check_join_values(self, terms: list[Term]) -> None:
-        fields = {f"x{number}": term.cel for number, term in enumerate(terms)}
+        fields = {f"x{number}": term.written for number, term in enumerate(terms)}
         joins = {f"j{name}": {"table": "t1", "on": {"id": name}} for name in fields}
         rows = self._view("rekeyed", [{"table": "t0", "fields": fields, "join": joins}])
         for name, term in zip(fields, terms, strict=True):
             found = {row["id"]: row[f"j{name}"]["id"] for row in rows if row[f"j{name}"]}
-            self._judge("on", term, Rules.FIELD, found, f"`fields.{name}`", lambda it: it if it in range(DOCUMENTS) else None)
+            self._judge("on", term, found, lambda it: it if it in range(DOCUMENTS) else None)
 
     def _check_formulas(self) -> None:
         drawer = Drawer(self.random, has_only_scalars=True)
         drawn = [self.random.choice([drawer.number, drawer.text, drawer.test])(DEPTH) for _ in range(BATCH)]
-        terms = [term for term in drawn if "doc." in term.cel]
+        terms = [term for term in drawn if "doc." in term.written][: AGGREGATES_MAX - len(SCALAR_FIELDS)]
 
         aggregates = {name: f"max({name})" for name in SCALAR_FIELDS}
-        aggregates |= {f"x{number}": term.cel.replace("doc.", "") for number, term in enumerate(terms)}
+        aggregates |= {f"x{number}": term.written.replace("doc.", "") for number, term in enumerate(terms)}
         rows = self._view("aggregate", [{"table": "t0", "partition_by": "id"}], aggregates=aggregates)
         for number, term in enumerate(terms):
-            self._judge("a formula", term, Rules.SQL, {int(row["id"]): row[f"x{number}"] for row in rows}, "")
+            self._judge("a formula", term, {int(row["id"]): row[f"x{number}"] for row in rows})
 
-    def _view(self, kind: str, sources: list[dict[str, Any]], **more: Any) -> list[dict[str, Any]]:
-        """Creates a view, notes its warnings, and drops it. Returns its rows, each with its tag."""
+    def _check_totals(self, terms: list[Term]) -> None:
+        terms = [term for term in terms if len(term.written) <= CALCULATION_BYTES_MAX and "doc." in term.written]
+        aggregates = {f"x{number}": f"sum({term.written})" for number, term in enumerate(terms)}
+        rows = self._view("aggregate", [{"table": "t0", "group_by": ["a", "t"]}], aggregates={**aggregates, "n": "count"})
+        groups = f"{column('a', 'DOUBLE')}, {column('t', 'VARCHAR')}"
+        for number, term in enumerate(terms):
+            found = [(row["a"], row["t"], row[f"x{number}"]) for row in rows]
+            self._judge_rows(f"sum({term.written})", found, f"SELECT {groups}, sum({term.sql}) FROM documents GROUP BY 1, 2")
+
+    def _check_filters(self, terms: list[Term]) -> None:
+        for term in terms:
+            lines = self._succeed("scan", "t0", "--filter", term.written).lines()
+            found = {json.loads(line["value"])["id"]: True for line in lines if "key" in line}
+            self._judge("a filter", term, found, lambda passes: passes or None)
+
+    def _create(self, kind: str, sources: list[dict[str, Any]], **more: Any) -> None:
         sources = [{"partition_by": [], **source} for source in sources]
         definition = {"name": "v", "kind": kind, "shards": 1, "sources": sources, **more}
-        created = self._succeed("view", "create", self.shell.write("v.json", json.dumps(definition)), "--wait")
-        self.warnings = created.errors.splitlines()
+        self._succeed("view", "create", self.shell.write("v.json", json.dumps(definition)), "--wait")
 
+    def _view(self, kind: str, sources: list[dict[str, Any]], **more: Any) -> list[dict[str, Any]]:
+        """Creates a view, and drops it. Returns its rows, each with its tag."""
+        self._create(kind, sources, **more)
         rows = self._succeed("scan", "v").lines()
         self._succeed("view", "drop", "v")
         return [{**json.loads(row["value"]), "$tag": unquote(row["key"][1:].split("}")[0])} for row in rows if "key" in row]
 
-    def _judge(
-        self, place: str, term: Term, rules: Rules, found: Results, subject: str, shown: Callable[[Any], Any] = lambda it: it
-    ) -> None:
-        """Counts one expression. `shown` turns a result into what the view shows; a warning names the `subject`."""
+    def _judge(self, place: str, term: Term, found: Results, shown: Callable[[Any], Any] = lambda it: it) -> None:
+        """Counts one expression. `shown` turns a result into what the view shows."""
+        results = self.database.execute(f"SELECT id, {term.sql} FROM documents").fetchall()
+        differences = (
+            f"{found.get(number)!r} instead of {shown(value)!r} for {json.dumps(self.documents[number])}"
+            for number, value in results
+            if not same(found.get(number), shown(value))
+        )
+        self._count(f"{place}: {term.written}", next(differences, None))
 
-        def first_difference(rules: Rules) -> str | None:
-            for number, value in self.database.execute(f"SELECT id, {term.twin(rules).value} FROM documents").fetchall():
-                if not same(found.get(number), shown(value)):
-                    return f"{found.get(number)!r} instead of {shown(value)!r} for {json.dumps(self.documents[number])}"
-            return None
+    def _judge_rows(self, subject: str, found: list[tuple[Any, ...]], query: str) -> None:
+        """Counts one comparison of rows, in any order, with those of a query."""
+        ours, theirs = Counter(found), Counter(self.database.execute(query).fetchall())
+        self._count(subject, None if ours == theirs else f"{list(ours - theirs)} instead of {list(theirs - ours)}")
 
-        failure = first_difference(rules)
-        unlike_sql = first_difference(Rules.SQL)
-        is_warned = any(subject in line and "where SQL gets null" in line for line in self.warnings)
-        is_warned |= rules is Rules.CONDITION and " / " in term.cel and any("division" in it for it in self.warnings)
-        if failure is None and unlike_sql is not None and not is_warned:
-            failure = f"no warning, although it gives {unlike_sql}"
-
+    def _count(self, subject: str, failure: str | None) -> None:
         if failure is not None:
-            print(f"FAILED in {place}: {term.cel}: {failure}", flush=True)
+            print(f"FAILED in {subject}: {failure}", flush=True)
         self.failed += failure is not None
         self.passed += failure is None
-        self.warned += failure is None and unlike_sql is not None
 
     def _succeed(self, *words: str) -> Answer:
         answer = self.shell.run(*words)
@@ -200,7 +248,7 @@ def main() -> int:
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter, usage=argparse.SUPPRESS
     )
     parser.add_argument("--seed", type=int, default=1, metavar="N", help="fixes the documents and expressions [1]")
-    parser.add_argument("--rounds", type=int, default=12, metavar="N", help="each has 32 expressions and 9 views [12]")
+    parser.add_argument("--rounds", type=int, default=12, metavar="N", help="each has 40 expressions and 16 filters [12]")
     arguments = parser.parse_args()
     binary = Path(os.environ.get("TRIVET_BINARY", "")).absolute()
     if not binary.is_file():
@@ -215,6 +263,7 @@ def main() -> int:
             try:
                 cluster.found()
                 comparison.load()
+                comparison.check_stored_values()
                 for _ in range(arguments.rounds):
                     comparison.run_round()
                 cluster.check()
@@ -222,7 +271,6 @@ def main() -> int:
                 print(f"FAILED: {fault.kind}: {fault.detail}")
                 comparison.failed += 1
 
-    print(f"{comparison.warned} results differ from plain SQL, each with a warning")
     print(f"expressions: {comparison.passed} passed, {comparison.failed} failed")
     return int(comparison.failed > 0)
 

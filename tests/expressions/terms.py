@@ -1,16 +1,24 @@
-"""Draws documents and expressions. Each expression comes with its twin in DuckDB's SQL.
+"""Draws documents, expressions and filters. Each comes with its twin in DuckDB's SQL.
 
-A twin exists under three sets of rules: those of plain SQL, and the two that docs/reference/views.md lists under
-"Differences from SQL". All numbers are multiples of a power of two, so DuckDB's floating point is exact.
+All numbers are multiples of a power of two, so DuckDB's floating point is exact.
 """
 
-from collections.abc import Callable
+import json
 from dataclasses import dataclass
-from enum import Enum
 from random import Random
 from typing import Any
 
 NUMBERS = [0, 1, 2, 3, 7, -2, 2.0, 2.5, -0.5, 80]
+TIMES = [
+    "2026-04-01",
+    "2026-04-01T23:59:59.5Z",
+    "2026-04-02",
+    "2026-04-02 00:00:00",
+    "2026-04-02T00:00:00.000Z",
+    "2026-04-02T02:00:00+02:00",
+    "2026-04-02 12:30",
+    "2026-04-02T12:30:00Z",
+]
 # The values of each field, besides null. Each field can also be missing.
 FIELDS: dict[str, list[Any]] = {
     "a": NUMBERS,
@@ -19,42 +27,35 @@ FIELDS: dict[str, list[Any]] = {
     "s": ["ab", "Ab", "b", "", "Tür"],
     "t": ["ab", "b", "c"],
     "f": [True, False],
+    "price": [20, 2.5, "2.50", "9.75", "120.00", "3", "007", "-2"],
+    "code": [42, 42.0, "42", 7, "7", 2.5, "2.5"],
+    "at": TIMES,
+    "due": TIMES,
+    "ms": [1774996215250, 315532800000, 315532799999, 1774996215],
     "mixed": [3, 2.5, "3", "1.50", "ab", True, [1]],
     "o": [{}, {"x": None}, {"x": 3}, {"x": 0.5}],
-    "l": [[], [1], [3, None, 2], [None], [2, 2, 7]],
+    "l": [[], [1], [3, None, 2], [None], [2, "2.5", 7]],
 }
-IS_NUMBER = "IN ('BIGINT', 'UBIGINT', 'DOUBLE')"
+# The paths that filters test, each with its type in SQL and its operands.
+FILTERED: list[tuple[str, str, list[Any]]] = [
+    ("a", "DOUBLE", [*NUMBERS, "2.0", "7"]),
+    ("price", "DOUBLE", [*NUMBERS, 20]),
+    ("mixed", "DOUBLE", [3, 1.5, 7]),
+    ("o.x", "DOUBLE", NUMBERS),
+    ("s", "VARCHAR", FIELDS["s"]),
+    ("at", "TIMESTAMPTZ", TIMES),
+]
+SIGNS = ["==", "!=", "<", "<=", ">", ">="]
 LIST = "coalesce((j->>'$.l')::DOUBLE[], [])"
-
-
-class Rules(Enum):
-    """The rules that a twin follows."""
-
-    SQL = "plain SQL"
-    CONDITION = "where and partition_by"
-    FIELD = "fields and aggregates"
-
-
-@dataclass(frozen=True)
-class Twin:
-    """An expression in SQL over the column j, which holds the document."""
-
-    value: str
-    # Whether the value is a null that the document holds, and whether it is a number without a point.
-    is_written: str = "false"
-    is_whole: str = "false"
-
-    def is_unknown(self) -> str:
-        """Whether the value is any other null."""
-        return f"({self.value} IS NULL AND NOT {self.is_written})"
+MILLIS_IN_1980 = 315532800000
 
 
 @dataclass(frozen=True)
 class Term:
-    """An expression in CEL with its twins."""
+    """An expression or a filter as Trivet takes it, and its twin in SQL over the column j, which holds the document."""
 
-    cel: str
-    twin: Callable[[Rules], Twin]
+    written: str
+    sql: str
 
 
 def draw_document(random: Random) -> dict[str, Any]:
@@ -63,88 +64,43 @@ def draw_document(random: Random) -> dict[str, Any]:
     return {name: random.choice(FIELDS[name]) if random.random() > 0.18 else None for name in present}
 
 
-def _field(path: str, sql_type: str) -> Term:
-    kind = f"json_type(j, '$.{path}')"
-    outer = f"json_type(j, '$.{path.split('.')[0]}')"
-
-    def twin(rules: Rules) -> Twin:
-        nulls = f"'NULL' IN ({kind}, {outer if rules is Rules.FIELD else kind})"
-        return Twin(f"(j->>'$.{path}')::{sql_type}", f"coalesce({nulls}, false)", f"({kind} != 'DOUBLE')")
-
-    return Term(f"doc.{path}", twin)
+def column(path: str, sql_type: str) -> str:
+    """The value of a field in SQL. It is null if it has no such type."""
+    return f"try_cast(j->>'$.{path}' AS {sql_type})"
 
 
-def _fixed(cel: str, sql: str, *, is_whole: bool = False) -> Term:
-    return Term(cel, lambda _: Twin(sql, is_whole=str(is_whole)))
+def draw_filter(random: Random) -> Term:
+    """A test of a read's filter."""
+    path, sql_type, operands = random.choice(FILTERED)
+    field, values = column(path, sql_type), [random.choice(operands) for _ in range(2)]
+    literals = [f"'{value}'::{sql_type}" for value in values]
 
+    # A filter enters lists, and mixed has one.
+    if path == "mixed":
+        sign = random.choice(["=", "<", ">="])
+        return Term(f"mixed {sign} {values[0]}", f"coalesce({field}, {column('mixed[0]', sql_type)}) {sign} {literals[0]}")
 
-def _call(cel: str, sql: str, *operands: Term, is_whole: str = "false") -> Term:
-    """An operator or function, which gives null for null. `{0}` in `is_whole` is that property of the first operand."""
-
-    def twin(rules: Rules) -> Twin:
-        twins = [operand.twin(rules) for operand in operands]
-        has_written = " OR ".join(it.is_written for it in twins)
-        has_unknown = " OR ".join(it.is_unknown() for it in twins)
-        is_written = f"(({has_written}) AND NOT ({has_unknown}))" if rules is Rules.FIELD else "false"
-        whole = is_whole.format(*(it.is_whole for it in twins))
-        return Twin(f"({sql.format(*(it.value for it in twins))})", is_written, f"({whole})")
-
-    return Term(cel.format(*(operand.cel for operand in operands)), twin)
-
-
-def _divide(dividend: Term, divisor: Term) -> Term:
-    exact = _call("({} / {})", "{} / nullif({}, 0)", dividend, divisor, is_whole="{0} AND {1}")
-
-    def twin(rules: Rules) -> Twin:
-        quotient = exact.twin(rules)
-        truncated = f"(CASE WHEN {quotient.is_whole} THEN trunc({quotient.value}) ELSE {quotient.value} END)"
-        return Twin(truncated, is_whole=quotient.is_whole) if rules is Rules.CONDITION else quotient
-
-    return Term(exact.cel, twin)
-
-
-def _compare(sign: str, left: Term, right: Term) -> Term:
-    def twin(rules: Rules) -> Twin:
-        one, other = left.twin(rules), right.twin(rules)
-        plain = f"({one.value} {sign} {other.value})"
-        if rules is Rules.SQL or (rules is Rules.CONDITION and sign not in ("==", "!=")):
-            return Twin(plain)
-
-        distinct = f"({one.value} IS DISTINCT FROM {other.value})"
-        known = {"==": f"NOT {distinct}", "!=": distinct}.get(sign, f"coalesce({plain}, false)")
-        return Twin(f"(CASE WHEN NOT ({one.is_unknown()} OR {other.is_unknown()}) THEN {known} END)")
-
-    return Term(f"({left.cel} {sign} {right.cel})", twin)
-
-
-def _is_in(text: Term) -> Term:
-    def twin(rules: Rules) -> Twin:
-        sought = text.twin(rules)
-        plain = f"({sought.value} IN ('ab', 'c'))"
-        return Twin(plain if rules is Rules.SQL else f"(CASE WHEN {sought.is_written} THEN false ELSE {plain} END)")
-
-    return Term(f"({text.cel} in ['ab', 'c'])", twin)
-
-
-def _combine(cel: str, sql: str, *operands: Term) -> Term:
-    """An operator whose rules for null are those of its SQL."""
-    return Term(
-        cel.format(*(operand.cel for operand in operands)),
-        lambda rules: Twin(f"({sql.format(*(operand.twin(rules).value for operand in operands))})"),
+    sign = random.choice(["=", *SIGNS[1:]])
+    return random.choice(
+        [
+            *[Term(f"{path} {sign} {json.dumps(values[0])}", f"{field} {sign} {literals[0]}")] * 6,
+            *[Term(f"{path} {word} {json.dumps(values)}", f"{field} {word} ({', '.join(literals)})") for word in ("in", "not in")],
+            Term(f"{path} {random.choice(['= null', 'absent'])}", f"{field} IS NULL"),
+            Term(f"{path} {random.choice(['!= null', 'present'])}", f"{field} IS NOT NULL"),
+        ]
     )
 
 
-def _choose(cel: str, test: Term, first: Term, second: Term) -> Term:
-    def twin(rules: Rules) -> Twin:
-        one, other = first.twin(rules), second.twin(rules)
-        pairs = [(one.value, other.value), (one.is_written, other.is_written), (one.is_whole, other.is_whole)]
-        return Twin(*(f"(CASE WHEN {test.twin(rules).value} THEN {yes} ELSE {no} END)" for yes, no in pairs))
-
-    return Term(cel, twin)
+def _field(path: str, sql_type: str) -> Term:
+    return Term(f"doc.{path}", column(path, sql_type))
 
 
-def _coalesce(first: Term, second: Term) -> Term:
-    return _choose(f"coalesce({first.cel}, {second.cel})", _combine("{}", "{} IS NOT NULL", first), first, second)
+def _call(cel: str, sql: str, *operands: Term) -> Term:
+    return Term(cel.format(*(it.written for it in operands)), f"({sql.format(*(it.sql for it in operands))})")
+
+
+def _operator(sign: str, left: Term, right: Term) -> Term:
+    return _call(f"({{}} {sign} {{}})", f"{{}} {sign} {{}}", left, right)
 
 
 class Drawer:
@@ -157,28 +113,30 @@ class Drawer:
         """An expression that gives a number or null."""
         if depth == 0:
             return self.random.choice(self._number_leaves())
-        one, other = self.number(depth - 1), self.number(self.random.randrange(depth))
-        divisor = self.random.choice([_field("divisor", "DOUBLE"), _fixed("4", "4", is_whole=True), _fixed("2.0", "2")])
-        sign = self.random.choice("+-*")
+        one, other = self._number_or_text(depth - 1), self.number(self.random.randrange(depth))
+        divisor = self.random.choice([_field("divisor", "DOUBLE"), Term("4", "4"), Term("2.0", "2")])
 
         return self.random.choice(
             [
-                *[_call(f"({{}} {sign} {{}})", f"{{}} {sign} {{}}", one, other, is_whole="{0} AND {1}")] * 3,
-                *[_divide(one, divisor)] * 2,
-                _call("({} % {})", "{} % nullif({}, 0)", one, divisor, is_whole="{0} AND {1}"),
-                _call("abs({})", "abs({})", one, is_whole="{0}"),
-                _call("int({})", "trunc({})", one, is_whole="true"),
+                *[_operator(self.random.choice("+-*"), one, other)] * 3,
+                *[_call("({} / {})", "{} / nullif({}, 0)", one, divisor)] * 2,
+                _call("({} % {})", "{} % nullif({}, 0)", one, divisor),
+                _call("abs({})", "abs({})", one),
+                _call("int({})", "trunc({})", one),
                 _call("round({})", "round({})", one),
-                _call("size({})", "length({})::DOUBLE", self.text(depth - 1), is_whole="true"),
-                _coalesce(one, other),
-                self._conditional(depth, one, other),
+                _call("size({})", "length({})::DOUBLE", self.text(depth - 1)),
+                _call("coalesce({}, {})", "coalesce({}, {})", self.number(depth - 1), other),
+                self._conditional(depth, self.number(depth - 1), other),
             ]
         )
 
     def text(self, depth: int) -> Term:
         """An expression that gives a text or null."""
         if depth == 0:
-            return self.random.choice([_field("s", "VARCHAR"), _field("t", "VARCHAR"), _fixed("'ab'", "'ab'")])
+            millis = column("ms", "BIGINT")
+            day = f"(CASE WHEN {millis} >= {MILLIS_IN_1980} THEN strftime(epoch_ms({millis}), '%Y-%m-%d') END)"
+            plain = [_field("s", "VARCHAR"), _field("t", "VARCHAR"), Term("'ab'", "'ab'")]
+            return self.random.choice([*plain * 2, Term("date(doc.ms)", day)])
         one, other = self.text(depth - 1), self.text(self.random.randrange(depth))
 
         return self.random.choice(
@@ -186,7 +144,7 @@ class Drawer:
                 _call("lower({})", "lower({})", one),
                 _call("upper({})", "upper({})", one),
                 _call("substring({}, 1, 3)", "substring({}, 2, 2)", one),
-                _coalesce(one, other),
+                _call("coalesce({}, {})", "coalesce({}, {})", one, other),
                 self._conditional(depth, one, other),
             ]
         )
@@ -195,54 +153,54 @@ class Drawer:
         """An expression that gives true, false or null."""
         if depth == 0:
             return self.random.choice(self._test_leaves())
-        operand = self.random.choice([self.number, self.number, self.text])
-        left, right = operand(depth - 1), operand(self.random.randrange(depth))
+        numbers = self._number_or_text(depth - 1), self.number(self.random.randrange(depth))
+        texts = self.text(depth - 1), self.text(self.random.randrange(depth))
+        time = self.random.choice(TIMES)
+        times = _field("at", "TIMESTAMPTZ"), self.random.choice([_field("due", "TIMESTAMPTZ"), Term(f"'{time}'", f"'{time}'")])
+        left, right = self.random.choice([numbers, numbers, texts, times])
         one, other = self.test(depth - 1), self.test(self.random.randrange(depth))
 
         return self.random.choice(
             [
-                *[_compare(self.random.choice(["==", "!=", "<", "<=", ">", ">="]), left, right)] * 5,
-                _combine("({} && {})", "{} AND {}", one, other),
-                _combine("({} || {})", "{} OR {}", one, other),
+                *[_operator(self.random.choice(SIGNS), left, right)] * 6,
+                _call("({} && {})", "{} AND {}", one, other),
+                _call("({} || {})", "{} OR {}", one, other),
                 *[_call("(!{})", "NOT {}", one)] * 2,
-                _combine("({} == null)", "{} IS NULL", left),
-                _is_in(self.text(depth - 1)),
-                _call("startsWith({}, 'a')", "starts_with({}, 'a')", self.text(depth - 1)),
+                _call("({} == null)", "{} IS NULL", left),
+                _call("({} in ['ab', 'c'])", "{} IN ('ab', 'c')", texts[0]),
+                _call("({} in [3, {}])", "{} IN (3, {})", *numbers),
+                _call("startsWith({}, 'a')", "starts_with({}, 'a')", texts[0]),
             ]
         )
 
+    def _number_or_text(self, depth: int) -> Term:
+        """An operand for a place that needs a number."""
+        return _field("price", "DOUBLE") if self.random.random() < 0.25 else self.number(depth)
+
     def _conditional(self, depth: int, first: Term, second: Term) -> Term:
-        test = self.test(depth - 1)
-        return _choose(f"({test.cel} ? {first.cel} : {second.cel})", test, first, second)
+        return _call("({} ? {} : {})", "CASE WHEN {} THEN {} ELSE {} END", self.test(depth - 1), first, second)
 
     def _number_leaves(self) -> list[Term]:
-        scalars = [_field("a", "DOUBLE"), _field("b", "DOUBLE"), _fixed("2", "2", is_whole=True), _fixed("1.5", "1.5")]
+        scalars = [_field("a", "DOUBLE"), _field("b", "DOUBLE"), Term("2", "2"), Term("1.5", "1.5")]
         if self.has_only_scalars:
             return scalars
-
-        kind = "json_type(j, '$.mixed')"
-        is_written = f"coalesce({kind} = 'NULL', false)"
-
-        def mixed(cel: str, types: str, is_whole: str) -> Term:
-            value = f"(CASE WHEN {kind} {types} THEN try_cast(j->>'$.mixed' AS DOUBLE) END)"
-            return Term(cel, lambda rules: Twin(value, is_written if rules is Rules.FIELD else "false", is_whole))
-
         return [
             *scalars * 2,
             _field("o.x", "DOUBLE"),
-            mixed("(doc.mixed * 1)", IS_NUMBER, f"({kind} != 'DOUBLE')"),
-            mixed("decimal(doc.mixed)", "NOT IN ('BOOLEAN', 'ARRAY')", "false"),
-            _fixed("sum(doc.l)", f"list_sum({LIST})", is_whole=True),
-            _fixed("max(doc.l)", f"list_max({LIST})", is_whole=True),
+            Term("(doc.mixed * 1)", column("mixed", "DOUBLE")),
+            Term("decimal(doc.mixed)", column("mixed", "DOUBLE")),
+            Term("sum(doc.l)", f"list_sum({LIST})"),
+            Term("decimal(max(doc.l))", f"list_max({LIST})"),
         ]
 
     def _test_leaves(self) -> list[Term]:
-        scalars = [_field("f", "BOOLEAN"), _combine("({} != null)", "{} IS NOT NULL", _field("a", "DOUBLE"))]
+        scalars = [_field("f", "BOOLEAN"), _call("({} != null)", "{} IS NOT NULL", _field("a", "DOUBLE"))]
         if self.has_only_scalars:
             return scalars
         return [
             *scalars,
-            _combine("has({})", "{} IS NOT NULL", _field("o.x", "DOUBLE")),
-            _combine("has({})", "{} IS NOT NULL", _field("mixed", "VARCHAR")),
-            _fixed("doc.l.exists(e, e > 1)", f"(len(list_filter({LIST}, lambda e: e > 1)) > 0)"),
+            _call("has({})", "{} IS NOT NULL", _field("o.x", "DOUBLE")),
+            _call("has({})", "{} IS NOT NULL", _field("mixed", "VARCHAR")),
+            _operator(self.random.choice(SIGNS), _field("mixed", "DOUBLE"), Term("3", "3")),
+            Term("doc.l.exists(e, e > 1)", f"(len(list_filter({LIST}, lambda e: e > 1)) > 0)"),
         ]

@@ -4,7 +4,7 @@ use super::FILTER_TESTS_MAX;
 use super::filter::RowFilter;
 use super::json_types::JsonTypes;
 use super::predicate::Predicate;
-use super::surprises::{RowOutcome, Surprises, places};
+use super::shared_lists::{self, places};
 
 /// In the byte of a test: at least one row was examined.
 const EXAMINED: u8 = 1 << 6;
@@ -13,8 +13,8 @@ const EXAMINED: u8 = 1 << 6;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Evidence {
     seen: [u8; FILTER_TESTS_MAX],
-    /// Those of the current page. A cursor does not carry them.
-    surprises: Surprises,
+    /// One bit for each test that has shared a list with an earlier one in this page. A cursor does not carry them.
+    shared_lists: u16,
 }
 
 impl Evidence {
@@ -25,7 +25,7 @@ impl Evidence {
 
     /// Reads [`Evidence::to_bytes`]. All bytes are valid.
     pub fn from_bytes(bytes: [u8; FILTER_TESTS_MAX]) -> Evidence {
-        Evidence { seen: bytes, surprises: Surprises::default() }
+        Evidence { seen: bytes, shared_lists: 0 }
     }
 
     /// The form that a cursor carries.
@@ -58,14 +58,15 @@ impl Evidence {
         doubts.collect()
     }
 
-    /// A warning for each test whose SQL twin would have treated a row of this page differently.
-    pub fn surprises(&self, filter: &RowFilter<'_>) -> Vec<String> {
-        self.surprises.warnings(filter.tests())
+    /// A warning for each test that a row of this page may have passed by another element than an earlier test.
+    pub fn shared_lists(&self, filter: &RowFilter<'_>) -> Vec<String> {
+        let tests = places(self.shared_lists).map(|place| &filter.tests()[place]);
+        tests.filter(|test| !test.has_warning).map(shared_lists::warning).collect()
     }
 
-    /// Notes how the tests have treated a document. The warning of a surprise ends other doubts about its test.
-    pub(super) fn note_row(&mut self, tests: &[Predicate<'_>], outcome: RowOutcome) {
-        places(self.surprises.note(tests, outcome)).for_each(|place| self.settle(place));
+    /// Notes a row that has passed. `in_lists` has a bit for each test whose path has led through a list.
+    pub(super) fn note_passed_row(&mut self, tests: &[Predicate<'_>], in_lists: u16) {
+        self.shared_lists |= shared_lists::find(tests, in_lists);
     }
 
     pub(super) fn note(&mut self, place: usize, found: JsonTypes) {

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use super::evidence::Evidence;
 use super::json_types::JsonTypes;
 use super::predicate::{Predicate, SortText};
-use super::surprises::{RowOutcome, places};
+use super::shared_lists::places;
 use super::{DEPTH_MAX, FILTER_TESTS_MAX, path, scan};
 use crate::types::{Error, FieldTest, Result};
 
@@ -76,21 +76,20 @@ impl<'a> RowFilter<'a> {
     /// Whether a value is a JSON object that passes all tests. Adds the types at the paths to `evidence`.
     pub fn passes(&self, value: &[u8], evidence: &mut Evidence) -> bool {
         let findings = self.in_document(value);
-        let mut outcome = RowOutcome::default();
+        let mut passes = findings.is_some();
+        let mut in_lists = 0;
         for (place, (test, bits)) in self.tests.iter().zip(findings.unwrap_or_default().to_le_bytes()).enumerate() {
             let found = JsonTypes::from_bits(bits);
             let has_met_list = bits & MET_LIST != 0;
             evidence.note(place, found);
-            outcome.failed |= u16::from(!test.passes(found, bits & MATCHED != 0)) << place;
-            outcome.missing |= u16::from(found.is_empty()) << place;
-            outcome.null |= u16::from(found == JsonTypes::NULL) << place;
-            outcome.in_lists |= u16::from(has_met_list) << place;
+            passes &= test.passes(found, bits & MATCHED != 0, has_met_list);
+            in_lists |= u16::from(has_met_list) << place;
         }
 
-        if findings.is_some() {
-            evidence.note_row(&self.tests, outcome);
+        if passes {
+            evidence.note_passed_row(&self.tests, in_lists);
         }
-        findings.is_some() && outcome.failed == 0
+        passes
     }
 
     /// `None` if the bytes are no JSON object, or are nested too deeply.
@@ -119,13 +118,16 @@ impl<'a> RowFilter<'a> {
 
         for place in paths.places() {
             let test = &self.tests[place];
-            let step = self.next_step(paths, place);
-            if step.is_none() {
-                let has_matched = is_scalar && test.matches(&json[at..end]);
-                findings |= finding(place, found.bits() | if has_matched { MATCHED } else { 0 });
+            if self.next_step(paths, place).is_none() {
+                let (types, has_matched) = if is_scalar { test.compare(&json[at..end]) } else { (found, false) };
+                findings |= finding(place, types.bits() | if has_matched { MATCHED } else { 0 });
             }
             if found == JsonTypes::LIST && self.means_all_elements(paths, place) {
                 findings |= finding(place, MET_LIST);
+            }
+            // An element that lacks the field counts like one that holds null there.
+            if test.takes_null() && findings & finding(place, u8::MAX) == 0 {
+                findings |= finding(place, MATCHED);
             }
         }
         Some((findings, end))

@@ -13,8 +13,8 @@
 //! One scan checks a document and finds the fields of all changes or tests. Only the removal of a name that an object
 //! repeats scans the rest of that object again. Apart from the result, the memory depends on the paths alone.
 //!
-//! Filters of scans share the scanner, but no log entry contains them, so their rules can grow: `filter` runs the tests
-//! (`predicate`), and `evidence` finds those that cannot work.
+//! Filters of scans share the scanner, but no log entry contains them, so they can give SQL's results: `filter` runs
+//! the tests (`predicate`), and `evidence` finds those that cannot work.
 
 mod compare;
 mod evidence;
@@ -26,7 +26,7 @@ mod path;
 mod path_tree;
 mod predicate;
 mod scan;
-mod surprises;
+mod shared_lists;
 #[cfg(test)]
 mod tests;
 mod tree;

@@ -47,6 +47,18 @@ impl<'a> Number<'a> {
         is_valid.then_some(Number { negative, whole, fraction, exponent: exponent.into() })
     }
 
+    /// The number in a *decimal text*, such as `19.90`, `-5` or `01067`. Views and filters take such a text for its number
+    /// wherever they need one.
+    pub fn in_text(text: &'a [u8]) -> Option<Number<'a>> {
+        let unsigned = text.strip_prefix(b"-").unwrap_or(text);
+        let (whole, fraction) = match unsigned.iter().position(|&byte| byte == b'.') {
+            Some(point) if point + 1 == unsigned.len() => return None,
+            Some(point) => (&unsigned[..point], &unsigned[point + 1..]),
+            None => (unsigned, &[][..]),
+        };
+        Number::from_parts(unsigned.len() < text.len(), whole, fraction, 0)
+    }
+
     /// The number as an integer, if it is one and its absolute value fits.
     pub fn integer(self) -> Option<i128> {
         let (sign, power, digits) = self.normalized();

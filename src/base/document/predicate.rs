@@ -1,4 +1,7 @@
 //! One test of a filter, parsed once for all rows.
+//!
+//! The results are those of SQL, as in the expressions of views. A stored null and a missing field are the same, and pass
+//! only a test for null. A number and a decimal text compare as numbers. Other values of different types pass no test.
 
 use std::borrow::Cow;
 use std::cmp::Ordering;
@@ -22,14 +25,14 @@ pub struct Predicate<'a> {
     pub steps: Vec<String>,
     /// The types of its operands.
     pub operand_types: JsonTypes,
-    /// Whether `present` and `absent` take a null for an absent field.
-    pub null_is_absent: bool,
     /// Whether the definition of a view gives the test a warning, which makes those from rows needless.
     pub has_warning: bool,
     /// Sorted, and in the form in which they are compared.
     texts: Vec<Cow<'a, [u8]>>,
     /// Sorted.
     numbers: Vec<Number<'a>>,
+    /// The decimal texts among the operands, sorted by their numbers.
+    decimal_texts: Vec<Cow<'a, [u8]>>,
     /// True, false and null.
     words: Vec<&'a [u8]>,
     sort_text: SortText,
@@ -47,10 +50,10 @@ impl<'a> Predicate<'a> {
             written,
             steps: path::steps(&written.path).map_err(|cause| refuse(format!("the path {cause}")))?,
             operand_types: JsonTypes::default(),
-            null_is_absent: false,
             has_warning: false,
             texts: Vec::new(),
             numbers: Vec::new(),
+            decimal_texts: Vec::new(),
             words: Vec::new(),
             sort_text,
         };
@@ -59,12 +62,17 @@ impl<'a> Predicate<'a> {
             test.operand_types = test.operand_types | JsonTypes::of(operand);
             match Number::parse(operand) {
                 Some(number) => test.numbers.push(number),
-                None if operand.starts_with(b"\"") => test.texts.push(compared_text(operand, sort_text)),
+                None if operand.starts_with(b"\"") => {
+                    let text = scan::decode_string(operand);
+                    test.decimal_texts.extend(Number::in_text(&text).is_some().then(|| text.clone()));
+                    test.texts.push(compared_text(text, sort_text));
+                }
                 None => test.words.push(operand),
             }
         }
         test.texts.sort_unstable();
         test.numbers.sort_unstable_by(|one, other| one.compare(*other));
+        test.decimal_texts.sort_unstable_by(|one, other| number_in(one).compare(number_in(other)));
         Ok(test)
     }
 
@@ -73,17 +81,40 @@ impl<'a> Predicate<'a> {
         matches!(self.written.comparison, Comparison::Present | Comparison::Absent)
     }
 
-    /// Whether a scalar relates to an operand as the test demands. For `!=`, whether it equals one.
-    pub(super) fn matches(&self, scalar: &[u8]) -> bool {
-        match JsonTypes::of(scalar) {
-            found if !self.operand_types.contains(found) => false,
-            JsonTypes::TEXT => {
-                let text = compared_text(scalar, self.sort_text);
-                self.matches_one_of(&self.texts, |operand| text.cmp(operand))
+    /// The types of the operands that no value of the `held` types can be compared with.
+    pub fn operands_unlike(&self, held: JsonTypes) -> JsonTypes {
+        let mut unlike = self.operand_types - held;
+        if held.contains(JsonTypes::TEXT) {
+            unlike = unlike - JsonTypes::NUMBER;
+        }
+        if held.contains(JsonTypes::NUMBER) && self.decimal_texts.len() == self.texts.len() {
+            unlike = unlike - JsonTypes::TEXT;
+        }
+        unlike
+    }
+
+    /// Compares a scalar with the operands. Returns the types as which it counts, and whether it relates to an operand
+    /// as the test demands. For `!=`, that is whether it equals one.
+    pub(super) fn compare(&self, scalar: &[u8]) -> (JsonTypes, bool) {
+        let among_numbers = |number: Number<'_>| self.matches_one_of(&self.numbers, |it| number.compare(*it));
+        let found = JsonTypes::of(scalar);
+
+        match found {
+            JsonTypes::TEXT if !self.tests_presence() => {
+                let text = scan::decode_string(scalar);
+                let as_number = (!self.numbers.is_empty()).then(|| Number::in_text(&text).map(among_numbers)).flatten();
+                let text = compared_text(text, self.sort_text);
+                let as_text = self.matches_one_of(&self.texts, |operand| text.cmp(operand));
+                as_number.map_or((found, as_text), |as_number| (found | JsonTypes::NUMBER, as_text || as_number))
             }
-            JsonTypes::NUMBER => Number::parse(scalar)
-                .is_some_and(|number| self.matches_one_of(&self.numbers, |operand| number.compare(*operand))),
-            _ => self.words.contains(&scalar),
+            JsonTypes::NUMBER => {
+                let has_matched = Number::parse(scalar).is_some_and(|number| {
+                    among_numbers(number)
+                        || self.matches_one_of(&self.decimal_texts, |text| number.compare(number_in(text)))
+                });
+                (if self.decimal_texts.is_empty() { found } else { found | JsonTypes::TEXT }, has_matched)
+            }
+            _ => (found, self.words.contains(&scalar)),
         }
     }
 
@@ -100,21 +131,29 @@ impl<'a> Predicate<'a> {
     }
 
     /// Whether a row passes, given the types that it has at the path, and whether one of these values has matched.
-    pub(super) fn passes(&self, found: JsonTypes, has_matched: bool) -> bool {
-        let has_matched = has_matched || (found.is_empty() && self.written.has_list() && self.takes_null());
-        let present = if self.null_is_absent { found - JsonTypes::NULL } else { found };
+    pub(super) fn passes(&self, found: JsonTypes, has_matched: bool, has_met_list: bool) -> bool {
+        let has_matched = has_matched || (found.is_empty() && self.takes_null());
+        let present = found - JsonTypes::NULL;
+        let values = self.operand_types - JsonTypes::NULL;
+
         match self.written.comparison {
             Comparison::Present => !present.is_empty(),
             Comparison::Absent => present.is_empty(),
-            Comparison::NotEqual => !has_matched,
+            // In a list, the test means `NOT EXISTS`, which is never unknown.
+            Comparison::NotEqual if has_met_list || values.is_empty() => !has_matched,
+            Comparison::NotEqual => !has_matched && values - present != values,
             _ => has_matched,
         }
     }
 
-    /// Whether null is an operand. In the list of `in`, it stands for a missing field too.
+    /// Whether null is an operand. It stands for a missing field too.
     pub(super) fn takes_null(&self) -> bool {
         self.operand_types.contains(JsonTypes::NULL)
     }
+}
+
+fn number_in(decimal_text: &[u8]) -> Number<'_> {
+    Number::in_text(decimal_text).expect("only decimal texts are listed as such")
 }
 
 /// The scalars with which a test compares, without white space.
@@ -134,9 +173,8 @@ fn operands(test: &FieldTest) -> Result<Vec<&[u8]>, String> {
     values.into_iter().filter_map(|value| check_operand(test.comparison, value.get().as_bytes()).transpose()).collect()
 }
 
-/// The bytes by which a JSON string is compared.
-fn compared_text(string: &[u8], sort_text: SortText) -> Cow<'_, [u8]> {
-    let text = scan::decode_string(string);
+/// The bytes by which a text is compared.
+fn compared_text(text: Cow<'_, [u8]>, sort_text: SortText) -> Cow<'_, [u8]> {
     let sorted = std::str::from_utf8(&text).ok().and_then(sort_text);
     sorted.map_or(text, |sorted| sorted.into_bytes().into())
 }

@@ -12,7 +12,7 @@ use super::{Comparison, FieldTest, Page, ScanBounds, Timestamp, percent_encoded}
 /// both sides. A bound selects only values of its own type, so `amount < 5` selects no row that lacks an amount.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Lookup {
-    /// One value for each part of `partition_by`: a text without quotes, or a number as the documents write it.
+    /// One value for each part of `partition_by`: a text without quotes, or a number in its shortest form.
     pub partition: Vec<String>,
     /// Conditions on `order_by` fields, in any order. An aggregate without them is ordered by `group_by`.
     pub conditions: Vec<FieldTest>,

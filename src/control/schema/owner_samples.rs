@@ -36,7 +36,7 @@ impl OwnerSample {
     }
 
     fn add(&mut self, path: &OwnerPath, key: &[u8], value: &[u8]) {
-        let home = path.slot_of(value);
+        let home = path.slots_of(value).next();
         self.documents += usize::from(value.trim_ascii_start().starts_with(b"{"));
         self.owned += usize::from(home.is_some());
         self.at_home += usize::from(home == Some(slot(key)));

@@ -20,10 +20,9 @@ use trivet_shard::{LocalViews, Notice, OwnerCommand, Shard, State};
 
 use super::questions::ownership_of_all;
 use super::settling::Settlement;
-use super::status::desired_views;
+use super::status::{desired_path, desired_views};
 use crate::membership::Member;
 use crate::peers::ask::ASK_TIMEOUT;
-use crate::router::owner_in_force;
 use crate::views::ViewShards;
 
 /// Interval at which the keeper looks for work.
@@ -65,7 +64,8 @@ impl Keeper {
 
         let checked = state.ownership.path.as_ref().map(OwnerPath::as_str);
         let is_retiring = state.ownership.is_retiring;
-        match (checked, owner_in_force(&directory, state.table)) {
+        let desired = desired_path(&directory, state.table);
+        match (checked, desired.as_ref().map(OwnerPath::as_str)) {
             (Some(checked), desired) if Some(checked) != desired && is_retiring => {
                 self.release(table, &state, checked).await
             }

@@ -2,6 +2,7 @@
 
 use trivet_base::catalog::{Directory, RowKey, TableEntry};
 use trivet_base::types::{Result, TableId, ViewDescriptor};
+use trivet_projection::OwnerPath;
 use trivet_shard::LocalViews;
 
 use super::questions::ownership_of_all;
@@ -23,7 +24,8 @@ pub struct OwnerStatus {
 /// Asks every shard of a hash table. Fails if one does not answer.
 pub async fn status(member: &Member, table: &TableEntry) -> Result<OwnerStatus> {
     let directory = member.directory();
-    let path = owner_in_force(&directory, table.descriptor.id);
+    let path = desired_path(&directory, table.descriptor.id);
+    let path = path.as_ref().map(OwnerPath::as_str);
     let desired = desired_views(&directory, table.descriptor.id);
     let shards = ownership_of_all(member, table).await?;
 
@@ -36,6 +38,12 @@ pub async fn status(member: &Member, table: &TableEntry) -> Result<OwnerStatus> 
         local_views: local.into_keys().collect(),
         notices: shards.iter().map(|shard| shard.notices).sum(),
     })
+}
+
+/// The path that the shards of a table should check. It comes from the same catalog as the [`desired_views`], so a shard
+/// lists a view with SQL's results only under a path that covers its tags.
+pub(super) fn desired_path(directory: &Directory, table: TableId) -> Option<OwnerPath> {
+    owner_in_force(directory, table).map(|owner| OwnerPath::checked_at(directory.level().level, owner))
 }
 
 /// The views of a table that should be local. A paused view is left out, because it would keep all notices.

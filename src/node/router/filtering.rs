@@ -55,7 +55,6 @@ impl<'a> PageFilter<'a> {
         let mut warnings = Vec::new();
         if let Some((name, shape)) = view {
             for (place, test) in filter.tests_mut().iter_mut().enumerate() {
-                test.null_is_absent = shape.null_is_absent(&test.steps);
                 if let Some(warning) = shape.warning(name, test) {
                     warnings.extend(scan.cursor.is_none().then_some(warning));
                     test.has_warning = true;
@@ -83,7 +82,7 @@ impl<'a> PageFilter<'a> {
     /// received the evidence of this one.
     pub(super) fn add_warnings(&self, page: &mut Page, is_own: bool) {
         let mut warnings = self.warnings.clone();
-        warnings.extend(self.evidence.surprises(&self.filter));
+        warnings.extend(self.evidence.shared_lists(&self.filter));
         warnings.append(&mut page.warnings);
         if is_own {
             let doubts = self.evidence.doubts(&self.filter);
@@ -147,18 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn a_test_that_treats_a_row_unlike_sql_warns_unless_another_test_excludes_the_row() {
-        let rows = [r#"{"a": "x"}"#, r#"{"a": null}"#, "{}"];
-        let warned =
-            |tests: &[&str]| -> Vec<usize> { pages(tests, &rows).iter().map(|page| page.warnings.len()).collect() };
-        assert_eq!(warned(&["a != y"]), [0, 1, 1]);
-        assert_eq!(warned(&["a not in y,z"]), [0, 1, 1]);
-        assert_eq!(warned(&["a != null"]), [0, 0, 1]);
-        assert_eq!(warned(&["a != y", "a not in null"]), [0, 0, 0]);
-        assert_eq!(warned(&["a = null"]), [0, 0, 1]);
-        assert_eq!(warned(&["a = null", "a present"]), [0, 0, 0]);
-        assert_eq!(warned(&["a in null"]), [0, 0, 0]);
-
+    fn two_tests_that_can_pass_by_different_elements_get_a_warning() {
         let list = [r#"{"items": [{"n": 1}, {"n": 9}]}"#];
         for (tests, warnings) in [
             (["items.n > 4", "items.n < 6"], 1),
@@ -168,8 +156,5 @@ mod tests {
             let found = pages(&tests, &list);
             assert_eq!((found[0].count, found[0].warnings.len()), (1, warnings), "{tests:?}");
         }
-
-        let flags = pages(&["deleted != true"], &[r#"{"deleted": true}"#, "{}"]);
-        assert_eq!(warning_counts(&flags), [(0, 0), (0, 0)]);
     }
 }

@@ -47,7 +47,7 @@ pub fn compile(written: &str, usage: &ExpressionUsage, names: ExpressionNames<'_
 
     let root = parse_tree(written).and_then(|parsed| compiler.node(&parsed)).map_err(|error| usage.locate(error))?;
     let mistake = compiler.mistake.map(|text| usage.locate(Error::invalid(text)));
-    Ok(Expression { root, place: usage.place.clone(), mistake })
+    Ok(Expression { root, dialect: Dialect::Sql, place: usage.place.clone(), mistake })
 }
 
 struct Compiler<'a> {

@@ -10,7 +10,6 @@ use super::functions::{CallContext, call};
 use super::operators::{calculate, equals, order};
 use super::patterns::Pattern;
 use super::place::ExpressionPlace;
-use super::times::is_day_and_its_midnight;
 use super::tree::{Arithmetic, Comparison, Constant, Dialect, Expression, Function, Node, Operation, Reduction, Walk};
 use super::value::{SharedText, Value};
 use crate::document::Document;
@@ -23,7 +22,6 @@ const COMPUTED_BYTES_MAX: usize = 16 << 10;
 type Evaluated<'a> = Result<Value<'a>, Failure>;
 
 /// The result of an expression for one element.
-#[derive(PartialEq, Eq)]
 pub struct Outcome<T> {
     pub result: T,
     /// The first calculation that has failed, and whose null can have changed the result.
@@ -44,14 +42,6 @@ pub struct Evaluator<'a> {
     variables: Vec<Value<'a>>,
     last_pattern: Option<(SharedText<'a>, Option<Arc<Pattern>>)>,
     failure: Option<Failure>,
-    /// Whether every comparison with null is unknown, as in SQL. Formulas have no earlier results to keep.
-    pub follows_sql: bool,
-    /// Whether a comparison has had a result where SQL has none.
-    pub has_compared_null: bool,
-    /// Whether `==`, `!=` or `in` has compared values of different types.
-    pub has_compared_types: bool,
-    /// Whether a day was compared with its own midnight, and the result differs from that for equal values.
-    pub has_compared_midnight: bool,
 }
 
 impl<'a> Evaluator<'a> {
@@ -69,15 +59,11 @@ impl<'a> Evaluator<'a> {
             document,
             computed,
             element: &WHOLE_DOCUMENT,
-            context: CallContext { dialect: expression.dialect(), zones, steps: StepCount::default() },
+            context: CallContext { dialect: expression.dialect, zones, steps: StepCount::default() },
             converted: Vec::new(),
             variables: Vec::new(),
             last_pattern: None,
             failure: None,
-            follows_sql: matches!(expression.place, ExpressionPlace::Formula(_)),
-            has_compared_null: false,
-            has_compared_types: false,
-            has_compared_midnight: false,
         }
     }
 
@@ -333,47 +319,47 @@ impl<'a> Evaluator<'a> {
         })
     }
 
-    /// Whether a comparison of these values has no result. If it has one although a value is null, this notes that.
-    fn is_unknown(&mut self, values: &[&Value<'a>], has_result_for_null: bool) -> bool {
-        if !values.iter().any(|value| value.is_null()) {
-            return false;
-        }
-        let is_written = !values.iter().any(|value| matches!(value, Value::Unknown));
-        let has_result = is_written && has_result_for_null && !self.follows_sql;
-        self.has_compared_null |= has_result;
-        !has_result
+    /// Whether a comparison with this value has no result. In the previous dialects, it has one for a null that a
+    /// document holds, except in a formula.
+    fn is_unknown(&self, value: &Value<'a>) -> bool {
+        let is_sql =
+            self.context.dialect == Dialect::Sql || matches!(self.expression.place, ExpressionPlace::Formula(_));
+        if is_sql { value.is_null() } else { matches!(value, Value::Unknown) }
+    }
+
+    /// The result of a test for equality between values whose types do not compare.
+    fn of_other_types(&self) -> Result<bool, Failure> {
+        if self.context.dialect == Dialect::Sql { Err(Failure::NoOrder) } else { Ok(false) }
     }
 
     fn compare(&mut self, comparison: Comparison, operands: &'a [Node]) -> Evaluated<'a> {
         let left = self.value(&operands[0]);
         let right = self.value(&operands[1]);
-        let is_equality = matches!(comparison, Comparison::Equal | Comparison::NotEqual);
-        if self.is_unknown(&[&left, &right], is_equality || self.context.dialect == Dialect::Field) {
+        if self.is_unknown(&left) || self.is_unknown(&right) {
             return Ok(Value::Unknown);
         }
 
+        let CallContext { dialect, steps, .. } = &self.context;
         let holds: fn(Ordering) -> bool = match comparison {
             Comparison::Equal | Comparison::NotEqual => {
-                let is_equal = equals(&left, &right, &self.context.steps)?;
-                self.has_compared_types |= is_equal.is_none();
-                self.has_compared_midnight |= is_day_and_its_midnight(&left, &right);
-                return Ok(Value::Bool((is_equal == Some(true)) == (comparison == Comparison::Equal)));
+                let is_equal = equals(&left, &right, *dialect, steps)?.map_or_else(|| self.of_other_types(), Ok)?;
+                return Ok(Value::Bool(is_equal == (comparison == Comparison::Equal)));
             }
-            _ if left.is_null() || right.is_null() => return Ok(Value::Bool(false)),
+            _ if left.is_null() || right.is_null() => {
+                return Ok(if *dialect == Dialect::Field { Value::Bool(false) } else { Value::Unknown });
+            }
             Comparison::Less => Ordering::is_lt,
             Comparison::LessOrEqual => Ordering::is_le,
             Comparison::Greater => Ordering::is_gt,
             Comparison::GreaterOrEqual => Ordering::is_ge,
         };
-        let result = holds(order(&left, &right, &self.context.steps)?.ok_or(Failure::NoOrder)?);
-        self.has_compared_midnight |= result != holds(Ordering::Equal) && is_day_and_its_midnight(&left, &right);
-        Ok(Value::Bool(result))
+        Ok(Value::Bool(holds(order(&left, &right, *dialect, steps)?.ok_or(Failure::NoOrder)?)))
     }
 
     fn is_in(&mut self, operands: &'a [Node]) -> Evaluated<'a> {
         let sought = self.value(&operands[0]);
         let container = self.value(&operands[1]);
-        if self.is_unknown(&[&sought], true) {
+        if self.is_unknown(&sought) {
             return Ok(Value::Unknown);
         }
 
@@ -388,13 +374,17 @@ impl<'a> Evaluator<'a> {
 
         let mut has_same_type = elements.is_empty();
         for element in elements {
-            match equals(&sought, element, &self.context.steps)? {
+            match equals(&sought, element, self.context.dialect, &self.context.steps)? {
                 Some(true) => return Ok(Value::Bool(true)),
                 is_equal => has_same_type |= is_equal.is_some(),
             }
         }
-        self.has_compared_types |= !has_same_type;
-        Ok(Value::Bool(false))
+
+        // A null in the list could be the sought value.
+        if self.context.dialect == Dialect::Sql && elements.iter().any(Value::is_null) {
+            return Ok(Value::Unknown);
+        }
+        if has_same_type { Ok(Value::Bool(false)) } else { self.of_other_types().map(Value::Bool) }
     }
 
     fn matches(&mut self, literal: Option<&Arc<Pattern>>, operands: &'a [Node]) -> Evaluated<'a> {
@@ -448,8 +438,8 @@ impl<'a> Evaluator<'a> {
 
     /// Removes the elements that a sum cannot use. Like an aggregate, the sum then adds the others.
     fn only_numbers(&mut self, list: Value<'a>) -> Evaluated<'a> {
-        let is_usable =
-            |value: &Value<'a>| matches!(value, Value::Unknown | Value::Null | Value::Int(_) | Value::Decimal(_));
+        let dialect = self.context.dialect;
+        let is_usable = |value: &Value<'a>| value.is_null() || value.numeric(dialect).is_number();
         match &list {
             Value::List(elements) if !elements.iter().all(is_usable) => {
                 self.context.steps.copy_values(elements.len())?;

@@ -26,6 +26,8 @@ pub enum Failure {
     Argument(&'static str),
     /// The function of this name needs a time.
     NoTime(&'static str),
+    /// `date` gets a number that is too small for milliseconds.
+    EarlyDate,
     InvalidPattern,
     InvalidCall,
     TooManyDigits,
@@ -38,14 +40,13 @@ pub enum Failure {
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Failure::NoNumber => {
-                f.write_str("calculates with a value that is not a number; convert each text with decimal(FIELD)")
-            }
+            Failure::NoNumber => f.write_str("calculates with a value that is not a number, nor a text such as \"19.90\""),
             Failure::NoBoolean => f.write_str("needs true or false, but gets another value"),
             Failure::NoObject => f.write_str("reads a field of a value that is no object"),
             Failure::NoList => f.write_str("iterates over a value that is no list"),
             Failure::NoOrder => f.write_str(
-                "compares values of different types; convert a text with decimal(FIELD) or timestamp(FIELD)",
+                "compares values of different types; convert one with string(FIELD) or timestamp(FIELD), and search a \
+                 list with `in`",
             ),
             Failure::FieldOfList => {
                 f.write_str("reads a field of a list; write LIST.exists(NAME, TEST) or LIST.sum(NAME, VALUE)")
@@ -55,6 +56,9 @@ impl fmt::Display for Failure {
                 f,
                 "calls {function} with a value that is no time in the years 1 to 9999, such as 2026-03-02 or \
                  2026-03-02T12:00:00Z"
+            ),
+            Failure::EarlyDate => f.write_str(
+                "calls date with a number whose milliseconds lie before 1980; for seconds, write date(timestamp(FIELD))",
             ),
             Failure::InvalidPattern => f.write_str("calls matches with a pattern that is invalid or too large"),
             Failure::InvalidCall => f.write_str("calls a function that does not exist, or with invalid arguments"),

@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 
 use super::failure::{Failure, StepCount};
 use super::literals::parse_decimal;
-use super::operators::{calculate, order, text_bytes};
+use super::operators::{calculate, order, rank, text_bytes};
 use super::times;
 use super::tree::{Arithmetic, Dialect, Function, Reduction};
 use super::value::Value;
@@ -32,30 +32,39 @@ pub fn call<'a>(function: Function, arguments: &[Value<'a>], context: &CallConte
 
     match function {
         Function::Arithmetic(operator) => calculate(operator, first, &arguments[1], *dialect, steps),
-        Function::Negate => negated(first),
+        Function::Negate => negated(&first.numeric(*dialect)),
         Function::Not => match first {
             Value::Bool(value) => Ok(Value::Bool(!value)),
             _ => Err(Failure::NoBoolean),
         },
         Function::Index => element_of(first, &arguments[1]),
-        Function::Reduce(reduction) => reduce(reduction, first, steps),
-        Function::Abs => match order(first, &Value::Int(0), steps)?.ok_or(Failure::NoNumber)? {
-            Ordering::Less => negated(first),
-            _ => Ok(first.clone()),
+        Function::Reduce(reduction) => reduce(reduction, first, *dialect, steps),
+        Function::Abs => match order(first, &Value::Int(0), *dialect, steps)?.ok_or(Failure::NoNumber)? {
+            Ordering::Less => negated(&first.numeric(*dialect)),
+            _ => Ok(first.numeric(*dialect).into_owned()),
         },
-        Function::Round => round(first, second),
+        Function::Round => round(&first.numeric(*dialect), second.map(|places| places.numeric(*dialect)).as_deref()),
         Function::Size => size_of_value(first).map(|size| Value::Int(size as i128)).ok_or_else(refused),
         Function::Type => Ok(Value::Type(type_of(first, *dialect))),
         Function::Dyn => Ok(first.clone()),
 
         Function::Timestamp => times::timestamp(first).map(Value::Time).ok_or_else(no_time),
         Function::Duration => times::duration_of(first).map(Value::Duration).ok_or_else(refused),
-        Function::Date => times::date(first, second, zones).map(|day| Value::computed_text(&day)).ok_or_else(no_time),
+        Function::Date => {
+            let millis = first.number().filter(|_| *dialect == Dialect::Sql);
+            let millis = millis.map(|millis| times::recent_millis(&millis)).transpose()?;
+            let day = times::date(millis.as_ref().unwrap_or(first), second, zones);
+            day.map(|day| Value::computed_text(&day)).ok_or_else(no_time)
+        }
         Function::TimePart(part) => {
             times::part_of(part, first, second, zones).map(|number| Value::Int(number.into())).ok_or_else(no_time)
         }
 
-        Function::Bool | Function::Bytes | Function::Decimal | Function::Int | Function::String | Function::Uint => {
+        Function::Int | Function::Uint => {
+            steps.copy_text(text_bytes(first))?;
+            convert(function, &first.numeric(*dialect)).ok_or_else(refused)
+        }
+        Function::Bool | Function::Bytes | Function::Decimal | Function::String => {
             steps.copy_text(text_bytes(first))?;
             convert(function, first).ok_or_else(refused)
         }
@@ -199,16 +208,21 @@ fn substring<'t>(text: &'t str, positions: &[Value<'_>]) -> Option<&'t str> {
 }
 
 /// Reduces the values of a list. A missing list is empty, and a single value is a list of one.
-pub fn reduce<'a>(reduction: Reduction, list: &Value<'a>, steps: &StepCount) -> Result<Value<'a>, Failure> {
+fn reduce<'a>(
+    reduction: Reduction,
+    list: &Value<'a>,
+    dialect: Dialect,
+    steps: &StepCount,
+) -> Result<Value<'a>, Failure> {
     let elements = if let Value::List(elements) = list { &elements[..] } else { std::slice::from_ref(list) };
     steps.spend(elements.len() as u64)?;
     let mut values = elements.iter().filter(|value| !value.is_null());
     let count = values.clone().count() as i128;
 
-    let add = |sum: Value<'a>, value| calculate(Arithmetic::AddNumbers, &sum, value, Dialect::Field, steps);
+    let add = |sum: Value<'a>, value| calculate(Arithmetic::AddNumbers, &sum, value, dialect, steps);
     let wanted = if reduction == Reduction::Min { Ordering::Less } else { Ordering::Greater };
     let choose = |best: &Value<'a>, value: &Value<'a>| {
-        let is_better = order(value, best, steps)?.ok_or(Failure::NoOrder)? == wanted;
+        let is_better = rank(value, best, dialect, steps)? == wanted;
         Ok(if is_better { value } else { best }.clone())
     };
 
@@ -218,7 +232,7 @@ pub fn reduce<'a>(reduction: Reduction, list: &Value<'a>, steps: &StepCount) -> 
         Reduction::Sum => values.try_fold(Value::Int(0), add),
         Reduction::Avg => {
             let divisor = Value::Decimal(ExactNumber::from(count));
-            calculate(Arithmetic::Divide, &values.try_fold(Value::Int(0), add)?, &divisor, Dialect::Field, steps)
+            calculate(Arithmetic::Divide, &values.try_fold(Value::Int(0), add)?, &divisor, dialect, steps)
         }
         Reduction::Min | Reduction::Max => {
             let first = values.next().cloned().unwrap_or_default();

@@ -2,8 +2,9 @@
 //! joins, and the calculations in aggregates.
 //!
 //! The crate `cel` parses an expression. This module evaluates it, because its rules for null are those of SQL: a
-//! missing field and a failed calculation give null, and null passes through operators and functions. `tree::Dialect` names
-//! the results of earlier editions that differ from SQL's, and that programs can rely on.
+//! missing field and a failed calculation give null, and null passes through operators and functions. A decimal text
+//! counts as its number where a number is needed. `tree::Dialect` keeps the results of the previous release for the views
+//! that are not rebuilt yet.
 //!
 //! | part | job |
 //! |---|---|

@@ -7,7 +7,7 @@ use super::times;
 use super::tree::{Arithmetic, Dialect};
 use super::value::Value;
 use crate::exact_number::ExactNumber;
-use crate::time_order::sort_text;
+use crate::time_order::sort_text_of;
 
 /// Applies an operator. A division by zero gives null, as in SQL.
 pub fn calculate<'a>(
@@ -17,6 +17,15 @@ pub fn calculate<'a>(
     dialect: Dialect,
     steps: &StepCount,
 ) -> Result<Value<'a>, Failure> {
+    let joins_texts = operator == Arithmetic::Add && left.text().is_some() && right.text().is_some();
+    if dialect == Dialect::Sql && !joins_texts && (left.text().is_some() || right.text().is_some()) {
+        let numbers = [left.numeric(dialect), right.numeric(dialect)];
+        if numbers.iter().all(|number| number.is_number()) {
+            steps.read(text_bytes(left) + text_bytes(right))?;
+            return calculate(operator, &numbers[0], &numbers[1], dialect, steps);
+        }
+    }
+
     let divides = matches!(operator, Arithmetic::Divide | Arithmetic::Remainder);
     if let (Value::Int(one), Value::Int(other)) = (left, right)
         && let Some(result) = calculate_integers(operator, *one, *other, dialect)
@@ -79,9 +88,14 @@ pub fn text_bytes(value: &Value<'_>) -> usize {
     }
 }
 
-/// Whether two values are equal. `None` if their types differ. Texts are compared as they are written.
-pub fn equals(left: &Value<'_>, right: &Value<'_>, steps: &StepCount) -> Result<Option<bool>, Failure> {
-    let is_same = |one, other| Ok::<_, Failure>(equals(one, other, steps)? == Some(true));
+/// Whether two values are equal. `None` if their types do not compare.
+pub fn equals(
+    left: &Value<'_>,
+    right: &Value<'_>,
+    dialect: Dialect,
+    steps: &StepCount,
+) -> Result<Option<bool>, Failure> {
+    let is_same = |one, other| Ok::<_, Failure>(equals(one, other, dialect, steps)? == Some(true));
     steps.spend(1)?;
 
     Ok(match (left, right) {
@@ -91,7 +105,7 @@ pub fn equals(left: &Value<'_>, right: &Value<'_>, steps: &StepCount) -> Result<
         (Value::Type(one), Value::Type(other)) => Some(one == other),
         (Value::Text(one), Value::Text(other)) => {
             steps.read(one.len().min(other.len()))?;
-            Some(one == other)
+            Some(one == other || (dialect == Dialect::Sql && order_of_texts(one, other, dialect).is_eq()))
         }
         (Value::List(one), Value::List(other)) => {
             let mut pairs = one.iter().zip(other.iter());
@@ -104,28 +118,47 @@ pub fn equals(left: &Value<'_>, right: &Value<'_>, steps: &StepCount) -> Result<
             let fits = one.keys().eq(other.keys());
             Some(pairs.try_fold(fits, |is_equal, (one, other)| Ok(is_equal && is_same(one, other)?))?)
         }
-        _ => order(left, right, steps)?.map(Ordering::is_eq),
+        _ => order(left, right, dialect, steps)?.map(Ordering::is_eq),
     })
 }
 
 /// The order of two values. `None` if they have none. Texts that are times compare by time, like the keys of a view.
-pub fn order(left: &Value<'_>, right: &Value<'_>, steps: &StepCount) -> Result<Option<Ordering>, Failure> {
+pub fn order(
+    left: &Value<'_>,
+    right: &Value<'_>,
+    dialect: Dialect,
+    steps: &StepCount,
+) -> Result<Option<Ordering>, Failure> {
     steps.read(text_bytes(left) + text_bytes(right))?;
 
     Ok(match (left, right) {
         (Value::Int(one), Value::Int(other)) => Some(one.cmp(other)),
         (Value::Bool(one), Value::Bool(other)) => Some(one.cmp(other)),
         (Value::Bytes(one), Value::Bytes(other)) => Some(one.cmp(other)),
-        (Value::Text(one), Value::Text(other)) => {
-            let sorted = [sort_text(one), sort_text(other)];
-            Some(sorted[0].as_deref().unwrap_or(one).cmp(sorted[1].as_deref().unwrap_or(other)))
-        }
+        (Value::Text(one), Value::Text(other)) => Some(order_of_texts(one, other, dialect)),
         (Value::Time(_), _) | (_, Value::Time(_)) => {
             times::time_of(left).zip(times::time_of(right)).map(|(one, other)| one.cmp(&other))
         }
         (Value::Duration(_), _) | (_, Value::Duration(_)) => {
             times::duration_of(left).zip(times::duration_of(right)).map(|(one, other)| one.cmp(&other))
         }
-        _ => left.number().zip(right.number()).map(|(one, other)| one.compare(&other)),
+        _ => {
+            let (left, right) = (left.numeric(dialect), right.numeric(dialect));
+            left.number().zip(right.number()).map(|(one, other)| one.compare(&other))
+        }
     })
+}
+
+fn order_of_texts(one: &str, other: &str, dialect: Dialect) -> Ordering {
+    let sorted = [one, other].map(|text| sort_text_of(text, dialect == Dialect::Sql));
+    sorted[0].as_deref().unwrap_or(one).cmp(sorted[1].as_deref().unwrap_or(other))
+}
+
+/// The order for `min` and `max`. As in the aggregates, decimal texts are numbers, and come before all other texts.
+pub fn rank(left: &Value<'_>, right: &Value<'_>, dialect: Dialect, steps: &StepCount) -> Result<Ordering, Failure> {
+    let (one, other) = (left.numeric(dialect), right.numeric(dialect));
+    if one.is_number() != other.is_number() && left.text().is_some() && right.text().is_some() {
+        return Ok(other.is_number().cmp(&one.is_number()));
+    }
+    order(&one, &other, dialect, steps)?.ok_or(Failure::NoOrder)
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::times::offset_of;
-use super::tree::{Arithmetic, Constant, Dialect, Expression, Function, Node, Operation, Reduction, Walk};
+use super::tree::{Expression, Function, Node, Operation, Walk};
 use crate::elements::path_inside;
 
 /// How an expression uses a path.
@@ -137,35 +137,9 @@ impl Expression {
             match node.operation {
                 Operation::And => unread.extend(&node.operands),
                 _ if node.reads_document() => {}
-                _ => tests.push(Expression { root: node.clone(), place: self.place.clone(), mistake: None }),
+                _ => tests.push(self.with_root(node.clone())),
             }
         }
         tests
-    }
-
-    /// Whether a division can lose its fraction, although the expression does not ask for that.
-    pub fn may_truncate(&self) -> bool {
-        self.dialect() == Dialect::Condition && has_whole_division(&self.root, false)
-    }
-}
-
-/// `is_truncated` says whether the result of this node loses its fraction anyway.
-fn has_whole_division(node: &Node, is_truncated: bool) -> bool {
-    let divides = matches!(node.operation, Operation::Call(Function::Arithmetic(Arithmetic::Divide)));
-    let truncates = matches!(node.operation, Operation::Call(Function::Int | Function::Uint | Function::Timestamp));
-    (divides && !is_truncated && !has_point(node))
-        || node.operands.iter().any(|operand| has_whole_division(operand, truncates))
-}
-
-/// Whether a node never gives a number without a point.
-fn has_point(node: &Node) -> bool {
-    match &node.operation {
-        Operation::Constant(Constant::Decimal(_)) | Operation::Call(Function::Decimal | Function::Round) => true,
-        Operation::Call(Function::Reduce(Reduction::Avg)) => true,
-        Operation::Total(_) => has_point(&node.operands[1]),
-        Operation::Call(Function::Arithmetic(_) | Function::Negate | Function::Abs) => {
-            node.operands.iter().any(has_point)
-        }
-        _ => false,
     }
 }

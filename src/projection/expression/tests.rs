@@ -1,9 +1,9 @@
-//! Tests the limits and the warnings of the evaluator. tests/expressions compares it with DuckDB.
+//! Tests the limits of the evaluator. tests/expressions compares it with DuckDB.
 
 use serde_json::{Value, json};
 use trivet_base::types::Edition;
 
-use crate::{Definition, Preview, Projector};
+use crate::{Definition, Projector};
 
 fn view(mut source: Value) -> Definition {
     source["table"] = json!("t");
@@ -23,13 +23,6 @@ fn row(fields: &Value, document: &Value) -> Result<Value, String> {
     let projector = Projector::compile(&view(json!({"fields": fields, "include": include})), Edition::NEWEST).unwrap();
     let parts = projector.contributions(0, b"k", document.to_string().as_bytes())?;
     Ok(serde_json::from_slice(&parts[0].rows[0].1).unwrap())
-}
-
-fn warnings(source: Value, documents: &[Value]) -> String {
-    let definition = view(source);
-    let mut preview = Preview::compile(&definition, Edition::NEWEST).unwrap();
-    documents.iter().for_each(|document| preview.add(0, b"k", document.to_string().as_bytes()));
-    definition.remarks(&[&preview.censuses()[0]], Edition::NEWEST).join("\n")
 }
 
 #[test]
@@ -81,28 +74,4 @@ fn an_expression_cannot_take_unbounded_time_or_memory() {
         assert!(why.contains("steps"), "{expression}: {why}");
     }
     assert_eq!(row(&json!({"x": "doc.l.map(a, doc.s)"}), &document), Ok(json!({"x": null})));
-}
-
-#[test]
-fn a_result_that_differs_from_sql_gets_a_warning() {
-    let documents =
-        [json!({"n": 80, "status": "paid", "id": 42}), json!({"n": null, "status": null, "id": "42"}), json!({})];
-    for (source, says) in [
-        (json!({"where": "doc.n / 100 > 0.5"}), "division of two whole numbers"),
-        (json!({"partition_by": {"x": "doc.n / 10"}}), "division of two whole numbers"),
-        (json!({"where": "doc.status != 'cancelled'"}), "where SQL gets null"),
-        (json!({"where": "!(doc.status in ['cancelled'])"}), "where SQL gets null"),
-        (json!({"fields": {"x": "doc.n > 5"}, "include": ["x"]}), "where SQL gets null"),
-        (json!({"where": "doc.id == 42"}), "different types"),
-        (json!({"where": "'2026-03-02 00:00:00' <= '2026-03-02'"}), "its own midnight"),
-        (json!({"where": "'2026-03-02 00:00:00' >= '2026-03-02' && avg([doc.n]) / 2 > 1"}), ""),
-        (json!({"fields": {"x": "doc.id * 2"}, "include": ["x"]}), "only in part"),
-        (json!({"where": "decimal(doc.n) / 100 > 0.5 && doc.n / 2.0 > 1 && int(doc.n / 2) > 1"}), ""),
-        (json!({"where": "doc.status == 'paid' || doc.n > 5"}), ""),
-        (json!({"where": "has(doc.status) && doc.status != 'cancelled'"}), ""),
-        (json!({"fields": {"x": "doc.n > 5 ? doc.n / 3 : coalesce(doc.id * 2, 0)"}, "include": ["x"]}), ""),
-    ] {
-        let said = warnings(source.clone(), &documents);
-        assert!(said.contains(says) && said.is_empty() == says.is_empty(), "{source}: {said}");
-    }
 }

@@ -4,14 +4,18 @@ use std::ops::RangeInclusive;
 
 use chrono::{DateTime, Datelike, FixedOffset, TimeDelta, Timelike, Utc};
 
+use super::failure::Failure;
 use super::literals::nanoseconds;
 use super::tree::{Arithmetic, TimePart};
 use super::value::Value;
+use crate::exact_number::ExactNumber;
 use crate::time_text::{INFINITY, MINUS_INFINITY, TimeText};
 use crate::time_zone::TimeZones;
 
 /// The years that a timestamp can have.
 const YEARS: RangeInclusive<i32> = 1..=9_999;
+/// 1980-01-01T00:00:00Z. As seconds, this number lies after the year 9999.
+const MILLIS_IN_1980: i128 = 315_532_800_000;
 const FIRST_TIMESTAMP: &str = "0001-01-01T00:00:00Z";
 const LAST_TIMESTAMP: &str = "9999-12-31T23:59:59.999999999Z";
 
@@ -31,13 +35,13 @@ fn is_in_range(time: &DateTime<Utc>) -> bool {
     YEARS.contains(&time.year())
 }
 
-/// Whether one text is a day such as `2026-03-02`, and the other one its midnight.
-pub fn is_day_and_its_midnight(one: &Value<'_>, other: &Value<'_>) -> bool {
-    let Some(texts) = one.text().zip(other.text()) else { return false };
-    let begins =
-        |day: &str, time: &str| day.len() == "YYYY-MM-DD".len() && time.len() > day.len() && time.starts_with(day);
-    (begins(texts.0, texts.1) || begins(texts.1, texts.0))
-        && time_of(one).is_some_and(|time| time_of(other) == Some(time))
+/// The whole milliseconds of a number for `date`. A number before 1980 is refused: it almost surely counts seconds.
+pub fn recent_millis<'a>(millis: &ExactNumber) -> Result<Value<'a>, Failure> {
+    match millis.truncated().to_integer() {
+        Some(millis @ MILLIS_IN_1980..) => Ok(Value::Int(millis)),
+        Some(_) => Err(Failure::EarlyDate),
+        None => Err(Failure::NoTime("date")),
+    }
 }
 
 /// The result of `timestamp`. A number means seconds since 1970.

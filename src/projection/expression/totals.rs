@@ -13,7 +13,7 @@ impl Expression {
     pub fn replace_by_totals(&mut self, join: &str, summands: &mut Vec<Expression>) -> bool {
         let mut roots = Vec::new();
         let is_complete = replace(&mut self.root, join, summands.len(), &mut roots);
-        summands.extend(roots.into_iter().map(|root| Expression { root, place: self.place.clone(), mistake: None }));
+        summands.extend(roots.into_iter().map(|root| self.with_root(root)));
         is_complete
     }
 }

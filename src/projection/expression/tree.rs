@@ -3,20 +3,25 @@
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-use trivet_base::types::Error;
+use trivet_base::types::{Edition, Error};
 
 use super::patterns::Pattern;
 use super::place::ExpressionPlace;
 use crate::exact_number::ExactNumber;
 
-/// The results of the fifth edition that differ from SQL's. Programs rely on them, so they stay, and a node warns of
-/// them. In both dialects, a null that a document holds is unequal to every other value, instead of unknown.
+/// The rules of an expression. A view keeps those of the previous release until it is rebuilt, because nodes of both
+/// releases maintain it during an upgrade.
+///
+/// In both previous dialects, a null that a document holds is unequal to every other value, instead of unknown. A text
+/// is never a number, and a day is earlier than its midnight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Dialect {
-    /// `where` and `partition_by`: the quotient of two numbers without a point loses its fraction.
+    /// The results of SQL, in all places.
+    Sql,
+    /// Previously in `where` and `partition_by`: the quotient of two numbers without a point loses its fraction.
     Condition,
-    /// `fields` and aggregates: a null that a document holds is neither less nor greater than a value. A calculation
-    /// with it gives such a null again.
+    /// Previously in `fields` and aggregates: a null that a document holds is neither less nor greater than a value. A
+    /// calculation with it gives such a null again.
     Field,
 }
 
@@ -24,6 +29,7 @@ pub enum Dialect {
 #[derive(Clone)]
 pub struct Expression {
     pub(super) root: Node,
+    pub(super) dialect: Dialect,
     /// The setting that holds the expression. Errors and warnings name it.
     pub place: ExpressionPlace,
     /// The first part that fails for every document, such as an unknown function. A new view is refused for it.
@@ -123,7 +129,7 @@ pub enum Comparison {
 pub enum Arithmetic {
     /// Also joins texts and lists.
     Add,
-    /// Refuses texts, where a number is expected: `"10" + "2.50"` would pass for 102.5.
+    /// Joins no texts, where a number is expected: `"10" + "2.50"` would pass for 102.5.
     AddNumbers,
     Subtract,
     Multiply,
@@ -293,8 +299,17 @@ impl Node {
 }
 
 impl Expression {
-    /// Which results of the fifth edition the expression keeps.
-    pub fn dialect(&self) -> Dialect {
-        if self.place.computed_name().is_some() { Dialect::Field } else { Dialect::Condition }
+    /// Gives the expression the rules of a view of this edition.
+    pub fn follow(&mut self, edition: Edition) {
+        self.dialect = match self.place.computed_name() {
+            _ if edition.gives_sql_results() => Dialect::Sql,
+            Some(_) => Dialect::Field,
+            None => Dialect::Condition,
+        };
+    }
+
+    /// An expression with the place and the rules of this one.
+    pub(super) fn with_root(&self, root: Node) -> Expression {
+        Expression { root, dialect: self.dialect, place: self.place.clone(), mistake: None }
     }
 }

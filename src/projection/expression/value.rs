@@ -8,7 +8,9 @@ use std::rc::Rc;
 
 use chrono::{DateTime, TimeDelta, Timelike, Utc};
 use serde_json::value::RawValue;
+use trivet_base::document::Number;
 
+use super::tree::Dialect;
 use crate::document::{Document, Scalar, push_text, scalar_of};
 use crate::exact_number::ExactNumber;
 
@@ -21,7 +23,7 @@ pub enum Value<'a> {
     /// SQL's null: a missing field, or a calculation without a result.
     #[default]
     Unknown,
-    /// The null that a document or an expression writes. It differs from `Unknown` only in comparisons (see `Dialect`).
+    /// The null that a document or an expression writes. It differs from `Unknown` only in the previous `Dialect`s.
     Null,
     Bool(bool),
     /// A number that is written or computed without a point.
@@ -61,9 +63,7 @@ impl<'a> Value<'a> {
             Some(Scalar::Nothing) => Some(Value::Null),
             Some(Scalar::Bool(value)) => Some(Value::Bool(value)),
             Some(Scalar::Text(text)) => Some(Value::Text(text.into())),
-            Some(Scalar::Number(text)) => {
-                text.parse().ok().map(Value::Int).or_else(|| ExactNumber::parse(text).map(Value::Decimal))
-            }
+            Some(Scalar::Number(text)) => Value::from_number(text),
             None if depth >= VALUE_DEPTH_MAX => None,
             None if raw.starts_with('{') => {
                 serde_json::from_str(raw).ok().map(|object| Value::object_at_depth(&object, depth))
@@ -100,6 +100,25 @@ impl<'a> Value<'a> {
             Value::Decimal(number) => Some(Cow::Borrowed(number)),
             _ => None,
         }
+    }
+
+    /// The value where a number is needed: a decimal text becomes its number, and any other value stays.
+    pub fn numeric(&self, dialect: Dialect) -> Cow<'_, Value<'a>> {
+        match self {
+            Value::Text(text) if dialect == Dialect::Sql && Number::in_text(text.as_bytes()).is_some() => {
+                Cow::Owned(Value::from_number(text).unwrap_or(Value::Unreadable))
+            }
+            _ => Cow::Borrowed(self),
+        }
+    }
+
+    fn from_number(text: &str) -> Option<Value<'a>> {
+        text.parse().ok().map(Value::Int).or_else(|| ExactNumber::parse(text).map(Value::Decimal))
+    }
+
+    /// Whether this is a number of either form.
+    pub fn is_number(&self) -> bool {
+        matches!(self, Value::Int(_) | Value::Decimal(_))
     }
 
     /// The number, if it is whole. `7.0` is whole too.

@@ -211,9 +211,9 @@ impl JoinSample {
         let document = Document::parse(value).unwrap_or_default();
         self.findings.examine(value, &document);
 
-        let mut findings = Findings { warnings: Some(BTreeSet::new()), ..Findings::default() };
+        let mut findings = Findings::default();
         let can_match = !self.inner.is_empty() || !self.step.side(1).find_matches(key, value, &mut findings).is_empty();
-        self.findings.fields.remarks.extend(findings.into_remarks(&self.join.table));
+        self.findings.fields.remarks.extend(findings.into_remark(&self.join.table));
 
         for MatchCopy { texts, .. } in self.stored_values.read_match(key, value, &document, &mut None) {
             self.advice.iter_mut().zip(texts.first()).for_each(|(advice, text)| advice.examine(key, text));

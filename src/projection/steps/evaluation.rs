@@ -87,6 +87,12 @@ impl MemoryView {
         Ok(documents)
     }
 
+    /// All stored rows by key, hidden ones included.
+    #[cfg(test)]
+    pub(crate) fn all_rows(self) -> Table {
+        self.stored.0
+    }
+
     /// The visible rows without fetched fields, in the order of a scan.
     pub fn stored_rows(&self) -> Vec<(Bytes, Bytes)> {
         let mut rows: Vec<_> = self.stored.0.clone().into_iter().filter(|(key, _)| !hides(key)).collect();

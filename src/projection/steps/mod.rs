@@ -8,6 +8,7 @@
 
 mod evaluation;
 mod joins;
+mod labels;
 mod matches;
 mod needs;
 mod pieces;

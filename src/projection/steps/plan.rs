@@ -55,7 +55,8 @@ impl ViewPlan {
 
         if let Some(visible) = visible {
             let labels = definition.labels().into_iter().chain(definition.group_labels()).map(str::to_owned).collect();
-            let kind = StepKind::Groups { labels, partition_values: definition.labels().len() };
+            let partition_values = definition.labels().len();
+            let kind = StepKind::Groups { labels, partition_values, counts_numbers: edition.gives_sql_results() };
             let groups = planner.add(kind, inputs, projector);
             planner.add(
                 StepKind::Visible,

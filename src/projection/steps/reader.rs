@@ -14,13 +14,13 @@ use trivet_base::keyspace::{Layout, prefix_end};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Result, RowPair, RowPairs};
 
+use super::labels::GroupLabels;
 use super::matches::{JoinForm, Matches};
 use super::pieces::{PieceOwners, pieces_of};
 use super::plan::ViewPlan;
 use super::step::{StepInput, StepKind};
-use crate::document::push_text;
 use crate::join_side::{DOCUMENT, MATCH};
-use crate::key::{has_hidden_tag, step_prefix, values_of_tag};
+use crate::key::{has_hidden_tag, step_prefix};
 
 /// The bytes of an encoded key of a view before its tag: the table, the slot and a brace. Tags need no escaping.
 const TAG_OFFSET: usize = 7;
@@ -275,8 +275,8 @@ impl<S: Snapshots> InputReader<S> {
                 }
             }
             (StepKind::DistinctValues | StepKind::Totals { .. }, None) => vec![RowPair { key: tag, ..row }],
-            (StepKind::Groups { labels, partition_values }, None) => {
-                vec![labelled(row, &tag, labels, *partition_values)]
+            (StepKind::Groups { labels, partition_values, counts_numbers }, None) => {
+                GroupLabels::new(&tag, labels, *partition_values, *counts_numbers).documents_of(row)
             }
             _ => Vec::new(),
         })
@@ -286,26 +286,6 @@ impl<S: Snapshots> InputReader<S> {
 /// The position of the brace that ends the tag of a key.
 fn tag_end_in(key: &[u8]) -> Option<usize> {
     key.iter().position(|&byte| byte == b'}')
-}
-
-/// Adds the values in the tag of a group to its aggregates. Its key is the list of its `group_by` values.
-fn labelled(row: RowPair, tag: &[u8], labels: &[String], partition_values: usize) -> RowPair {
-    let values = values_of_tag(tag, labels.len());
-    let mut fields = String::from("{");
-    for (place, (label, value)) in labels.iter().zip(&values).enumerate() {
-        push_text(&mut fields, label);
-        fields.push(':');
-        if place < partition_values {
-            push_text(&mut fields, value);
-        } else {
-            fields.push_str(value);
-        }
-        fields.push(',');
-    }
-
-    let whole = |aggregates: Bytes| Bytes::from([fields.as_bytes(), aggregates.get(1..).unwrap_or_default()].concat());
-    let key = values.get(partition_values..).unwrap_or_default().join(",");
-    RowPair { key: key.into(), old: row.old.map(whole), new: row.new.map(whole) }
 }
 
 /// If an encoded key of a view has a hidden tag: the range of all such keys in its slot. Cursors skip this range, because

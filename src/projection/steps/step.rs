@@ -35,6 +35,8 @@ pub enum StepKind {
         labels: Vec<String>,
         /// How many of them belong to `partition_by`.
         partition_values: usize,
+        /// Whether a row ends with a count for each value of `group_by`: the documents that write it as a number.
+        counts_numbers: bool,
     },
     /// The rows that readers see.
     Visible,

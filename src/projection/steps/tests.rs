@@ -195,11 +195,14 @@ fn the_canonical_form_shows_the_cuts_and_reads_back() {
 #[test]
 fn the_stored_rows_of_steps_keep_their_form() {
     let tables = vec![table(&[json!({"order": 1, "product": "p"}), json!({})]), table(&[json!({"id": 1, "user": 5})])];
-    let stored = evaluate(BEST_SELLERS, tables).stored.0;
-    let text = |bytes: &Bytes| String::from_utf8_lossy(bytes).replace('\u{1}', "^");
-    let rows: Vec<_> = stored.iter().map(|(key, value)| format!("{} {}", text(key), text(value))).collect();
+    let rows = |edition| -> Vec<String> {
+        let definition = Definition::parse(BEST_SELLERS).unwrap().for_edition(edition).unwrap();
+        let stored = MemoryView::compute(&definition, edition, tables.clone()).unwrap().all_rows();
+        let text = |bytes: &Bytes| String::from_utf8_lossy(bytes).replace('\u{1}', "^");
+        stored.iter().map(|(key, value)| format!("{} {}", text(key), text(value))).collect()
+    };
 
-    let expected = [
+    let previous = [
         r#"{^0:!af63ac4c86019afc}d1 {}"#,
         r#"{^0:=1}a/0 {"user":5}"#,
         r#"{^0:=1}d0 {"product":"p"}"#,
@@ -209,7 +212,16 @@ fn the_stored_rows_of_steps_keep_their_form() {
         r#"{^2:"p"}^t 2 1 0 1"#,
         r#"{all}:cffd:40700000/"p" {"product":"p","lines":1,"pieces":0,"most":null,"buyers":1}"#,
     ];
-    assert_eq!(rows, expected);
+    assert_eq!(rows(Edition::Sixth), previous);
+
+    let with_sql_results = [
+        r#"{^1:3/^2:"p"/5} {}"#,
+        r#"{^1:3/^2:"p"/5}^t 1"#,
+        r#"{^2:"p"} {"lines":1,"pieces":null,"most":null,"buyers":1,"":0}"#,
+        r#"{^2:"p"}^t 2 1 0 0 1 0"#,
+        r#"{all}:ef:40700000/"p" {"product":"p","lines":1,"pieces":null,"most":null,"buyers":1}"#,
+    ];
+    assert_eq!(rows(Edition::Seventh), [&previous[..3], &with_sql_results].concat());
 }
 
 /// Runs one round. Each page has a reader of its own, and the pages of an input arrive in reverse order.

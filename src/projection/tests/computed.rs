@@ -157,8 +157,8 @@ fn a_calculation_in_an_aggregate_is_computed_or_reported() {
         ("km/h", "30", false),
         ("Sum (USD)", "4", false),
         ("2019/20", "5", false),
-        ("price * quantity", "0", true),
-        ("net price * qty", "0", true),
+        ("price * quantity", "null", true),
+        ("net price * qty", "null", true),
     ] {
         let rows = shown(&view(argument), &[(0, "k", document), (0, "empty", r#"{"a":1}"#)]);
         assert_eq!(rows, [format!(r#"{{1}} {{"a":"1","s":{sum}}}"#)], "{argument}");
@@ -204,12 +204,12 @@ fn stored_offsets_equal_those_of_the_database() {
 }
 
 #[test]
-fn numbers_that_sort_or_partition_as_texts_are_reported() {
-    let view = definition("aggregate", "partition_by = 'a'\n[aggregates]\nmost = 'max(b)'");
+fn numbers_that_sort_as_texts_are_reported() {
+    let view = definition("rekeyed", "partition_by = 'a'\norder_by = ['b']");
     for (documents, remarks) in [
         (&[r#"{"a":1.5,"b":"01234"}"#, r#"{"a":10,"b":"99999"}"#, r#"{"a":1,"b":"2026-03-01"}"#][..], 0),
         (&[r#"{"a":1,"b":"9"}"#, r#"{"a":1,"b":"10"}"#], 1),
-        (&[r#"{"a":17850.0,"b":"9.90"}"#], 2),
+        (&[r#"{"a":17850.0,"b":"9.90"}"#], 1),
     ] {
         assert_eq!(census(&view, Edition::NEWEST, documents).remarks.len(), remarks, "{documents:?}");
     }

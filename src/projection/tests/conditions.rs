@@ -173,7 +173,7 @@ fn times_durations_and_patterns_follow_the_specification_of_cel() {
         "timestamp('2026-01-01T00:00:00.5+02:00').getMilliseconds() == 500",
         "duration('-1.5h').getMinutes() == -90 && duration('0') == duration(duration('0s'))",
         r"'é'.matches(r'^\pL$') && 'é'.matches('^.$') && 'a b'.matches(r'(?x) ^ \w \s [\w.] $')",
-        "doc.tags + ['x'] == ['new', 'red', 'x'] && doc.tags[1.0] == 'red' && 'a' in doc.by && !(2 in doc.tags)",
+        "doc.tags + ['x'] == ['new', 'red', 'x'] && doc.tags[1.0] == 'red' && 'a' in doc.by && !('2' in doc.tags)",
         "doc.tags.exists(tag, 'a red one'.matches(tag)) && {'a': doc.amount}.a == 7 && doc.tags.size() == 2",
     ] {
         assert_eq!(result_of(expression), Ok(true), "{expression}");

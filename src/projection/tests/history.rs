@@ -99,7 +99,8 @@ fn groups(base: &Base) -> Vec<(String, String)> {
     let row = |(tag, orders): (String, Together<'_>)| {
         let numbers = || orders.iter().filter_map(|(.., order)| order.n);
         let shown = |number: Option<i64>| number.map_or("null".to_owned(), |number| number.to_string());
-        let total: i128 = numbers().map(i128::from).sum();
+        let total = numbers().map(i128::from).reduce(|one, other| one + other);
+        let total = total.map_or("null".to_owned(), |total| total.to_string());
         let state = orders.iter().filter_map(|(.., order)| order.state).max();
         let state = state.map_or("null".to_owned(), |state| format!("\"{state}\""));
         let plain = tag.replace("%2F", "/").replace("%7B", "{").replace("%7D", "}");

@@ -12,7 +12,9 @@ use crate::elements::ELEMENTS_MAX;
 use crate::{Definition, Preview, Projector, Recompute, coalesce};
 
 const DAY_MS: u64 = 86_400_000;
-const ITEMS: &str = "for_each = 'items'\nwhere = 'doc.paid && item.n != 3'";
+/// 1 January 1980, the first day that `date` takes as a number.
+const FIRST_DAY_MS: u64 = 3_652 * DAY_MS;
+const ITEMS: &str = "for_each = 'items'\nwhere = 'doc.paid && (item.n != 3 || !has(item.n))'";
 const TOTALS: &str = "[aggregates]\nrows = 'count'\npieces = 'sum(items.n)'\nmean = 'avg(items.n)'\n\
                       least = 'min(items.n)'\nmost = 'max(items.n)'\nfees = 'sum(fee)'";
 
@@ -53,7 +55,8 @@ struct Order {
 impl Order {
     fn json(&self) -> String {
         let items: Vec<Value> = self.items.iter().map(|(shop, n)| json!({"shop": shop, "n": n})).collect();
-        json!({"at": self.day * DAY_MS + 7, "fee": self.fee, "paid": self.paid, "items": items}).to_string()
+        json!({"at": FIRST_DAY_MS + self.day * DAY_MS + 7, "fee": self.fee, "paid": self.paid, "items": items})
+            .to_string()
     }
 
     /// The indexes and quantities of the items in the view, by merchant. An item without one is left out.
@@ -113,14 +116,14 @@ fn naive_totals(orders: &Orders, distinct: bool) -> Rows {
     }
     let mut all = Rows::new();
     for ((shop, day), (rows, fees, numbers)) in groups {
-        let pieces = numbers.iter().sum::<i64>();
+        let pieces = json!(numbers.iter().copied().reduce(|one, other| one + other));
         let mean = naive_mean(&numbers);
         let least = json!(numbers.iter().min());
         let most = json!(numbers.iter().max());
-        let labels = format!(r#""shop":"{shop}","day":"1970-01-0{day}""#);
+        let labels = format!(r#""shop":"{shop}","day":"1980-01-0{day}""#);
         let sums = format!(r#""rows":{rows},"pieces":{pieces},"mean":{mean}"#);
         all.insert(
-            format!("{{{},1970-01-0{day}}}", shop.replace(',', r"\,")),
+            format!("{{{},1980-01-0{day}}}", shop.replace(',', r"\,")),
             format!(r#"{{{labels},{sums},"least":{least},"most":{most},"fees":{fees}}}"#),
         );
     }
@@ -257,7 +260,8 @@ fn expressions_give_tags_or_name_why_they_cannot() {
         ("date(doc.ms, '+01:00')", "2026-03-02"),
         ("date(doc.at)", "2026-03-01"),
         ("date(timestamp(doc.at)).substring(0, 7)", "2026-03"),
-        ("date(-1)", "1969-12-31"),
+        ("date(timestamp(-1))", "1969-12-31"),
+        ("date(315532800000.5)", "1980-01-01"),
         ("date(1772409600000.0)", "2026-03-02"),
         ("date('2026-03-02')", "2026-03-02"),
         ("date('2026-03-02', '-05:00')", "2026-03-02"),
@@ -276,6 +280,7 @@ fn expressions_give_tags_or_name_why_they_cannot() {
         ("date(doc.s)", "calls date"),
         ("date(doc.n)", "calls date"),
         ("date(doc.d)", "such as 2026-03-02"),
+        ("date(315532799999)", "before 1980"),
         ("date(9223372036854775807)", "calls date"),
         ("doc.s.substring(2, 1)", "calls substring"),
         ("key.split('')[0]", "calls split"),

@@ -18,11 +18,11 @@ const KINDS: [(&str, &str); 3] =
 const DOCUMENTS: [(&str, u64, u64); 8] = [
     (r#"{"user":1,"weight":1,"price":3}"#, 0, 0),
     (r#"{"user":1,"weight":1,"price":null}"#, 0, 0),
-    (r#"{"user":2,"weight":1,"price":"3"}"#, 0, 1),
-    (r#"{"user":2,"weight":0,"price":"3"}"#, 0, 0),
+    (r#"{"user":2,"weight":1,"price":"3 EUR"}"#, 0, 1),
+    (r#"{"user":2,"weight":0,"price":"3 EUR"}"#, 0, 0),
     (r#"{"user":null,"weight":null}"#, 0, 0),
     (r#"{"user":null,"weight":1}"#, 1, 0),
-    (r#"{"user":1,"weight":"1"}"#, 1, 0),
+    (r#"{"user":1,"weight":"1 kg"}"#, 1, 0),
     ("no JSON", 1, 0),
 ];
 
@@ -83,18 +83,16 @@ fn a_view_that_stops_at_bad_documents_stops_at_an_unusable_value() {
 }
 
 #[test]
-fn a_sample_warns_of_ids_of_two_types_and_of_the_order_service_s_other_rows() {
-    let remarks = |rest: &str, key: &str, ids: [&str; 2]| {
+fn a_sample_warns_of_the_order_service_s_other_rows() {
+    let remarks = |rest: &str| {
         let view = definition("aggregate", &format!("partition_by = []\n{rest}\n[aggregates]\nn = 'count'"));
         let projector = Projector::compile(&view, Edition::NEWEST).unwrap();
         let mut surveyor = crate::Surveyor::compile(&view, 0, projector, Edition::NEWEST).unwrap();
-        ids.iter().for_each(|id| surveyor.add(key.as_bytes(), format!(r#"{{"id":{id}}}"#).as_bytes()));
+        surveyor.add(b"{o-1}/taken", b"{}");
         Vec::from_iter(surveyor.census().remarks).join("\n")
     };
-    assert!(remarks("group_by = 'id'", "k", ["42", r#""42""#]).contains("string(doc.id)"));
-    assert_eq!(remarks("group_by = 'id'", "k", ["42", r#""none""#]), "");
-    assert!(remarks("", "{o-1}/taken", ["1", "2"]).contains("rows that are no orders"));
-    assert_eq!(remarks("where = \"!key.startsWith('{')\"", "{o-1}/taken", ["1", "2"]), "");
+    assert!(remarks("").contains("rows that are no orders"));
+    assert_eq!(remarks("where = \"!key.startsWith('{')\""), "");
 }
 
 /// The remarks on these documents, and the suggestions for the fields that they lack.
@@ -107,19 +105,6 @@ fn surveyed(kind: &str, source: &str, documents: &[&str]) -> (Vec<String>, Vec<O
     let census = surveyor.census();
     let meant = definition.lacking(&[&census]).unwrap().into_iter().map(|(_, _, meant)| meant);
     (definition.remarks(&[&census], Edition::NEWEST), meant.collect())
-}
-
-#[test]
-fn a_sum_that_is_zero_for_lack_of_values_gets_a_warning() {
-    let documents = [r#"{"user":1,"n":null}"#, r#"{"user":1,"n":2}"#, r#"{"user":2}"#];
-    let warnings = |aggregate: &str, documents: &[&str]| {
-        surveyed("aggregate", &format!("partition_by = 'user'\n[aggregates]\nx = '{aggregate}'"), documents).0
-    };
-    assert!(warnings("sum(n)", &documents)[0].contains("write sum(coalesce(n, 0))"));
-    assert_eq!(warnings("sum(n)", &documents[..2]), [""; 0]);
-    for aggregate in ["avg(n)", "sum(coalesce(n, 0))", "count(n) > 0 ? sum(n) : null"] {
-        assert_eq!(warnings(aggregate, &documents), [""; 0], "{aggregate}");
-    }
 }
 
 #[test]

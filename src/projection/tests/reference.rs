@@ -224,21 +224,11 @@ fn each_example_uses_the_name_in_its_row() {
 
 #[test]
 fn expressions_give_the_shown_results_in_where_and_in_fields() {
-    let others = ["Variables", "Operators", "Null and missing fields", "Common calculations with times"];
+    let others =
+        ["Variables", "Operators", "Null and missing fields", "Numbers in texts", "Common calculations with times"];
     for (example, result) in FUNCTION_SECTIONS.into_iter().chain(others).flat_map(examples) {
         assert_eq!(in_fields(&example), result, "{example}");
         assert!(gives_in_where(&example, result), "{example} is not {result} in where");
-    }
-}
-
-#[test]
-fn the_differences_from_sql_are_as_shown() {
-    for row in rows("Differences from SQL") {
-        let cells: [&str; 5] = row.try_into().expect("five cells");
-        let [_, expression, of_where, of_fields, portable] = cells.map(code);
-        assert!(gives_in_where(expression, of_where), "{expression}");
-        assert_eq!(in_fields(expression), of_fields, "{expression}");
-        assert!(gives_in_where(portable, &in_fields(portable)), "{portable}");
     }
 }
 

@@ -48,7 +48,7 @@ impl Ledger {
                 let replaced = replaced.filter(|_| !planted::is(Bug::NoticeOnlyForNewOwner));
                 scratch.read_bytes += replaced.as_ref().map_or(0, Bytes::len);
 
-                let owners = version.value.iter().chain(&replaced).filter_map(|value| path.slot_of(value));
+                let owners = version.value.iter().chain(&replaced).flat_map(|value| path.slots_of(value));
                 missing.extend(owners.filter(|&owner| !self.state.accepts_owner(owner)));
                 Ok(())
             })?;
@@ -118,15 +118,16 @@ impl Shard {
             let mut lacking = Vec::new();
             for key in keys {
                 let version = stored.newest(&key, Timestamp::MAX, state.trimmable().expired_at())?;
-                let owner = version.and_then(|version| path.slot_of(&version.value?));
-                lacking.extend(owner.filter(|&owner| !state.accepts_owner(owner)).map(|owner| (key, owner)));
+                let owners = version.and_then(|version| version.value).into_iter().flat_map(|it| path.slots_of(&it));
+                lacking.extend(owners.filter(|&owner| !state.accepts_owner(owner)).map(|owner| (key.clone(), owner)));
             }
             Ok(lacking)
         };
 
-        let (keys, owners): (_, Vec<Slot>) =
+        let (mut keys, owners): (Vec<Bytes>, Vec<Slot>) =
             spawn_blocking(search).await.map_err(|_| self.ended())??.into_iter().unzip();
         self.shared.missing_permits.request(&owners);
+        keys.dedup();
         Ok(keys)
     }
 

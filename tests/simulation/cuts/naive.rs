@@ -46,7 +46,7 @@ impl Tables {
             // A text sorts after all numbers, and adds nothing to a sum.
             let text = lines.iter().map(|line| &line["quantity"]).find(|quantity| quantity.is_string()).cloned();
             let row = json!({
-                "product_id": product, "lines": lines.len(), "sold": quantities().sum::<u64>(),
+                "product_id": product, "lines": lines.len(), "sold": sum(quantities()),
                 "least": quantities().min().map(Value::from).or(text.clone()),
                 "most": text.or(quantities().max().map(Value::from)),
             });
@@ -98,8 +98,10 @@ impl Tables {
 
         let mut rows = Documents::new();
         for ((state, product), lines) in grouped(lines) {
-            let sold = numbers(&lines, "/quantity").sum();
-            let order = format!("{}:{}", ordering(sold, true), text_ordering(product.as_deref()));
+            let sold = sum(numbers(&lines, "/quantity"));
+            // In a descending order, null has the inverted byte of its type.
+            let by_sold = sold.map_or("ef".to_owned(), |sold| ordering(sold, true));
+            let order = format!("{by_sold}:{}", text_ordering(product.as_deref()));
             let product = json!(product);
             let row = json!({
                 "state": state, "product_id": product, "sold": sold, "buyers": distinct(&lines, "/order/user_id"),
@@ -126,7 +128,7 @@ impl Tables {
             Some(line)
         });
         let row = json!({
-            "lines": lines.len(), "sold": numbers(&lines, "/quantity").sum::<u64>(),
+            "lines": lines.len(), "sold": sum(numbers(&lines, "/quantity")),
             "first": numbers(&lines, "/order/day").min(),
             "names": distinct(&lines, "/buyer/name"), "products": distinct(&lines, "/product_id"),
         });
@@ -138,15 +140,16 @@ impl Tables {
             let mut amounts = Vec::new();
             for line in self.lines_of(&order) {
                 if let Some(product) = self.join_by_key(PRODUCTS, &line["product_id"]).filter(|it| !it.is_null()) {
-                    let amount = product["price"].as_u64()? * line["quantity"].as_u64().unwrap_or(0);
+                    let price = product["price"].as_u64()?;
+                    let amount = line["quantity"].as_u64().map(|quantity| price * quantity);
                     amounts.push(((tag(&product["brand"])?, order["day"].as_u64()?), amount));
                 }
             }
             Some(amounts)
         });
 
-        let row = |((brand, day), amounts): ((String, u64), Vec<u64>)| {
-            let revenue: u64 = amounts.iter().sum();
+        let row = |((brand, day), amounts): ((String, u64), Vec<Option<u64>>)| {
+            let revenue = sum(amounts.iter().flatten().copied());
             let row = json!({"brand": brand, "day": day, "items": amounts.len(), "revenue": revenue});
             (format!("{{{brand}}}:{}/{day}", ordering(day, false)), row)
         };
@@ -171,8 +174,8 @@ impl Tables {
         });
 
         let row = |(brand, lines): (String, Vec<Value>)| {
-            let row =
-                json!({"brand": brand, "margin": 2 * numbers(&lines, "/quantity").sum::<u64>() + lines.len() as u64});
+            let margin = sum(numbers(&lines, "/quantity")).map(|sold| 2 * sold + lines.len() as u64);
+            let row = json!({"brand": brand, "margin": margin});
             (format!("{{{brand}}}"), row)
         };
         grouped(orders.concat()).map(row).collect()
@@ -212,13 +215,19 @@ impl Tables {
     }
 }
 
+/// The text of a value in a tag. `3`, `3.0` and `"3"` have the same.
 fn tag(value: &Value) -> Option<String> {
-    value.as_str().map(str::to_owned).or_else(|| value.as_number().map(ToString::to_string))
+    value.as_str().map(str::to_owned).or_else(|| value.as_f64().map(|number| number.to_string()))
 }
 
-/// Whether two join values match. `3`, `3.0` and `"3"` do, but two nulls do not.
+/// Whether two join values match. Two nulls do not.
 fn matches(one: &Value, other: &Value) -> bool {
-    tag(one).zip(tag(other)).is_some_and(|(one, other)| one.trim_end_matches(".0") == other.trim_end_matches(".0"))
+    tag(one).is_some() && tag(one) == tag(other)
+}
+
+/// As in SQL, the sum of nothing is null.
+fn sum(numbers: impl Iterator<Item = u64>) -> Option<u64> {
+    numbers.reduce(|one, other| one + other)
 }
 
 /// These fields of an object; null for anything else.

@@ -61,9 +61,9 @@ impl Extra {
                 orders(distinct)
             ),
             Extra::Sales { distinct } => format!(
-                "kind = 'aggregate'\n{}\npartition_by = ['items.shop', {{ day = 'doc.placed / 5000' }}]\n\
+                "kind = 'aggregate'\n{}\npartition_by = ['items.shop', {{ day = 'int(doc.placed / 5000)' }}]\n\
                  fields.worth = \"item.n * decimal('1.000000000000000001')\"\n\
-                 fields.late = \"date(doc.placed % 24 * 3600000, 'Europe/London') == '1970-01-02' ? item.n : 0\"\n\
+                 fields.late = \"date(timestamp(doc.placed % 24 * 3600), 'Europe/London') == '1970-01-02' ? item.n : 0\"\n\
                  [time_zones]\n'Europe/London' = '43200'\n\
                  [aggregates]\nrows = 'count'\nmean = 'avg(items.n)'\nmost = 'max(items.n)'\n\
                  worth = 'sum(worth)'\nlate = 'sum(late)'",
@@ -129,7 +129,8 @@ fn sales(documents: &BTreeMap<&Bytes, &Bytes>, distinct: bool) -> Rows {
         let units = (2 * sum * ONE + values) / (2 * values);
         let mean = format!("{}.{:018}", units / ONE, units % ONE);
         let (mean, most) = (mean.trim_end_matches('0').trim_end_matches('.'), numbers.iter().max().expect("an item"));
-        rows.insert(format!("{{{shop},{day}}}\u{1}t").into(), format!("{count} {sum} {values} {worth} {late}").into());
+        let totals = format!("{count} {sum} {values} {worth} {values} {late} {values}");
+        rows.insert(format!("{{{shop},{day}}}\u{1}t").into(), totals.into());
         let row = format!(
             r#"{{"shop":"{shop}","day":"{day}","rows":{count},"mean":{mean},"most":{most},"worth":{worth},"late":{late}}}"#
         );

@@ -146,7 +146,7 @@ pub fn stats(orders: &BTreeMap<&Bytes, &Bytes>) -> Rows {
         (*orders, *spent, *last) = (*orders + 1, *spent + cents, placed.max(*last));
     }
     for (user, (orders, cents, last)) in users {
-        rows.insert(format!("{{{user}}}\u{1}t").into(), format!("{orders} {}", sum(cents)).into());
+        rows.insert(format!("{{{user}}}\u{1}t").into(), format!("{orders} {} {orders}", sum(cents)).into());
         rows.extend(totals(&user, orders, cents, last).map(|row| (super::user_key(&user), row)));
     }
     rows
@@ -184,7 +184,7 @@ mod tests {
             [
                 r#"b"{u1}" b"{\"user\":\"u1\",\"orders\":1,\"spent\":2.5,\"last\":1177}""#,
                 r#"b"{u1}\x01m2:3003800000040202080800/o1" b"1177""#,
-                r#"b"{u1}\x01t" b"1 2.5""#,
+                r#"b"{u1}\x01t" b"1 2.5 1""#,
             ]
         );
     }

@@ -22,7 +22,9 @@ impl Generator {
     }
 
     fn ordered(&mut self) -> Value {
-        [json!(-1), json!(1), json!(1.0), json!(2.5), json!("1"), json!("x"), json!("y\"")][self.below(7)].clone()
+        [json!(-1), json!(1), json!(1.0), json!(2.5), json!("1"), json!("02.50"), json!("x"), json!("y\"")]
+            [self.below(8)]
+        .clone()
     }
 
     fn scalar(&mut self) -> Value {
@@ -53,12 +55,19 @@ impl Generator {
     }
 }
 
-fn values_at<'a>(value: &'a Value, steps: &[&str]) -> Vec<&'a Value> {
-    let Some((step, rest)) = steps.split_first() else { return vec![value] };
+/// The values at a path, with `None` wherever it leads to no field. Sets `in_list` if it means all elements of a list.
+fn values_at<'a>(value: &'a Value, steps: &[&str], in_list: &mut bool) -> Vec<Option<&'a Value>> {
+    let Some((step, rest)) = steps.split_first() else {
+        *in_list |= value.is_array();
+        return vec![Some(value)];
+    };
     match (value, step.parse::<usize>()) {
-        (Value::Array(list), Ok(index)) => list.get(index).map_or(Vec::new(), |element| values_at(element, rest)),
-        (Value::Array(list), Err(_)) => list.iter().flat_map(|element| values_at(element, steps)).collect(),
-        _ => value.get(step).map_or(Vec::new(), |field| values_at(field, rest)),
+        (Value::Array(list), Ok(index)) => list.get(index).map_or(vec![None], |it| values_at(it, rest, in_list)),
+        (Value::Array(list), Err(_)) => {
+            *in_list = true;
+            list.iter().flat_map(|element| values_at(element, steps, in_list)).collect()
+        }
+        _ => value.get(step).map_or(vec![None], |field| values_at(field, rest, in_list)),
     }
 }
 
@@ -67,24 +76,30 @@ fn flattened(value: &Value) -> Vec<&Value> {
 }
 
 fn passes_in_model(test: &FieldTest, document: &Value) -> bool {
-    let mut found = values_at(document, &test.path.split('.').collect::<Vec<_>>());
-    if found.is_empty() && test.has_list() {
+    let mut in_list = false;
+    let found = values_at(document, &test.path.split('.').collect::<Vec<_>>(), &mut in_list);
+    let mut found: Vec<&Value> = found.into_iter().map(|value| value.unwrap_or(&Value::Null)).collect();
+    if found.is_empty() {
         found.push(&Value::Null);
     }
+
     let operand: Value = serde_json::from_slice(&test.operand).unwrap_or_default();
+    let number = |value: &Value| value.as_f64().or_else(|| value.as_str()?.parse().ok());
     let order = |one: &Value, other: &Value| match (one, other) {
+        (Value::Null, Value::Null) => Some(std::cmp::Ordering::Equal),
+        (Value::Bool(one), Value::Bool(other)) => Some(one.cmp(other)),
         (Value::String(one), Value::String(other)) => Some(one.cmp(other)),
-        (Value::Number(one), Value::Number(other)) => one.as_f64().partial_cmp(&other.as_f64()),
-        _ => (one == other).then_some(std::cmp::Ordering::Equal),
+        _ => number(one)?.partial_cmp(&number(other)?),
     };
     let values = found.iter().flat_map(|value| flattened(value));
     let mut orders = values.flat_map(|value| flattened(&operand).into_iter().filter_map(move |it| order(value, it)));
+    let is_known = in_list || flattened(&operand).iter().all(|it| it.is_null()) || orders.clone().next().is_some();
 
     match test.comparison {
-        Comparison::Present => !found.is_empty(),
-        Comparison::Absent => found.is_empty(),
+        Comparison::Present => !found.iter().all(|value| value.is_null()),
+        Comparison::Absent => found.iter().all(|value| value.is_null()),
         Comparison::Equal => orders.any(|order| order.is_eq()),
-        Comparison::NotEqual => !orders.any(|order| order.is_eq()),
+        Comparison::NotEqual => is_known && !orders.any(|order| order.is_eq()),
         Comparison::Less => orders.any(|order| order.is_lt()),
         Comparison::LessOrEqual => orders.any(|order| order.is_le()),
         Comparison::Greater => orders.any(|order| order.is_gt()),
@@ -93,9 +108,9 @@ fn passes_in_model(test: &FieldTest, document: &Value) -> bool {
 }
 
 #[test]
-fn filters_equal_a_naive_model_and_without_lists_the_conditions_of_writes() {
+fn filters_equal_a_naive_model() {
     let mut passed = 0;
-    for seed in 0..4_000 {
+    for seed in 0..6_000 {
         let mut generator = Generator(StdRng::seed_from_u64(seed));
         let tests: Vec<FieldTest> = (0..=generator.below(3)).map(|_| generator.test()).collect();
         let filter = RowFilter::new(&tests, |_| None).expect("a filter");
@@ -103,15 +118,13 @@ fn filters_equal_a_naive_model_and_without_lists_the_conditions_of_writes() {
         for _ in 0..8 {
             let document = generator.object(3);
             let json = if seed % 2 == 0 { document.to_string() } else { format!(" {document:#}\n") };
-            let passes = |filter: &RowFilter<'_>| filter.passes(json.as_bytes(), &mut Evidence::default());
             let expected = tests.iter().all(|test| passes_in_model(test, &document));
-            assert_eq!(passes(&filter), expected, "seed {seed}: {tests:?} on {json}");
+            assert_eq!(
+                filter.passes(json.as_bytes(), &mut Evidence::default()),
+                expected,
+                "seed {seed}: {tests:?} on {json}"
+            );
             passed += usize::from(expected);
-
-            if !json.contains('[') && !tests.iter().any(FieldTest::has_list) {
-                let expected = tests.iter().all(|test| holds(test, json.as_bytes()));
-                assert_eq!(passes(&filter), expected, "seed {seed}: {tests:?} on {json}");
-            }
         }
     }
     assert!(passed > 4_000, "only {passed} documents pass, so the comparison proves little");
@@ -137,14 +150,34 @@ fn filters_enter_lists_and_conditions_of_writes_do_not() {
 }
 
 #[test]
+fn filters_give_the_results_of_sql_and_conditions_of_writes_keep_their_own() {
+    let order = r#"{"coupon": null, "zip": "10115", "total": 80, "status": "paid"}"#;
+    for (test, as_filter) in [
+        ("coupon != A", false),
+        ("tax != 5", false),
+        ("status != 5", false),
+        ("tax = null", true),
+        ("tax != null", false),
+        ("coupon present", false),
+        ("coupon absent", true),
+        ("zip = 10115", true),
+        ("zip > 9999", true),
+        (r#"total = "80.0""#, true),
+    ] {
+        assert_eq!(passes(test, order), as_filter, "{test}");
+        assert_eq!(holds(&test.parse().expect("a test"), order.as_bytes()), !as_filter, "{test}");
+    }
+}
+
+#[test]
 fn a_filter_reads_the_last_of_two_fields_and_no_invalid_document() {
-    assert!(passes("a.b != 1", r#"{"a": {"b": 1}, "a": {}}"#));
+    assert!(passes("a.b absent", r#"{"a": {"b": 1}, "a": {}}"#));
     assert!(passes("a.b = 1", r#"{"a": [{"b": 2, "\u0062": 1}, {"b": 3}]}"#));
 
     let nested = |depth: usize| format!("{{\"a\":{}1{}}}", "[".repeat(depth - 1), "]".repeat(depth - 1));
     assert!(passes("a = 1", &nested(DEPTH_MAX)));
     for invalid in ["", "[]", "7", "{", r#"{"a":}"#, r#"{"a":[1,]}"#, r#"{"a":1,}"#, r#"{"a":[1}}"#, "{} 1"] {
-        assert!(!passes("a != 2", invalid), "{invalid}");
+        assert!(!passes("b absent", invalid), "{invalid}");
     }
     assert!(!passes("a != 2", &nested(DEPTH_MAX + 1)));
 }
@@ -170,7 +203,9 @@ fn a_test_is_doubted_if_its_field_was_always_missing_or_of_another_type() {
         ("stauts = paid", Some("no examined row has the field stauts")),
         ("stauts present", Some("no examined row has the field stauts")),
         ("at >= 2020-01-01", Some("at holds numbers in the examined rows, but is compared with a text: give a number")),
-        ("zip in 01,10115", Some("zip holds texts in the examined rows, but is compared with a number")),
+        ("zip = true", Some("zip holds texts in the examined rows, but is compared with a boolean")),
+        ("zip in 01,10115", None),
+        ("at = \"5\"", None),
         ("to = 1", Some("name a field inside it")),
         ("at > 100", None),
         ("at = null", None),

@@ -183,7 +183,7 @@ fn a_join_can_use_a_computed_field() {
 
 #[test]
 fn a_null_or_an_unusable_value_in_the_condition_of_a_join_is_no_match() {
-    let parcels = [json!(900), json!(null), json!("900")].map(|grams| json!({"order": 1, "grams": grams}));
+    let parcels = [json!(900), json!(null), json!("900 g")].map(|grams| json!({"order": 1, "grams": grams}));
     let source = "join.parcels = { table = 'theirs', on = { order = 'id' }, many = true, where = 'doc.grams > 0' }";
     let view = evaluate(&definition("rekeyed", "", source), vec![table(&[json!({"id": 1})]), table(&parcels)]);
     assert_eq!(values(&view), json!([{"id": 1, "parcels": [parcels[0]]}]));
@@ -407,11 +407,36 @@ proptest! {
         check_rounds(&view, rounds, page_steps, document, |view, tables| {
             let parse = |table: &Table| table.values().map(|row| serde_json::from_slice(row).unwrap()).collect::<Vec<Value>>();
             let n = |value: &Value| value["n"].as_u64().unwrap();
-            let mut sum = 0;
+            let mut products = Vec::new();
             for item in parse(&tables[0]).iter().flat_map(|order| order["items"].as_array().unwrap()) {
-                sum += parse(&tables[1]).iter().filter(|it| it["id"] == item["id"]).map(|it| n(it) * n(item)).sum::<u64>();
+                products.extend(parse(&tables[1]).iter().filter(|it| it["id"] == item["id"]).map(|it| n(it) * n(item)));
             }
-            assert_eq!(values(view), if tables[0].is_empty() { json!([]) } else { json!([{"x": 2 * sum}]) });
+            let x = (!products.is_empty()).then(|| 2 * products.iter().sum::<u64>());
+            assert_eq!(values(view), if tables[0].is_empty() { json!([]) } else { json!([{"x": x}]) });
+        });
+    }
+
+    #[test]
+    fn a_group_shows_a_number_exactly_while_one_of_its_documents_has_one(rounds in rounds(), page_steps in 1..7_usize) {
+        let source = "join.p = { table = 'theirs', on = { id = 'id' }, many = true }\ngroup_by = 'id'";
+        let view = definition("aggregate", "aggregates = { n = 'count', ids = 'count_distinct(id)' }", source);
+        let document = |_, [id, form, _]: [u8; 3]| match form {
+            0 => json!({"id": id}),
+            1 => json!({"id": f64::from(id)}),
+            _ => json!({"id": id.to_string()}),
+        };
+
+        check_rounds(&view, rounds, page_steps, document, |view, tables| {
+            let ids: Vec<Value> = tables[0].values().map(|row| serde_json::from_slice::<Value>(row).unwrap()["id"].clone()).collect();
+            let mut expected = Vec::new();
+            for id in 0..2_u8 {
+                let numbers = ids.iter().filter(|it| it.as_f64() == Some(id.into())).count();
+                let n = numbers + ids.iter().filter(|it| **it == id.to_string()).count();
+                let shown = if numbers > 0 { json!(id) } else { json!(id.to_string()) };
+                expected.extend((n > 0).then(|| json!({"id": shown, "n": n, "ids": 1})));
+            }
+            expected.sort_by_key(|row| row["id"].is_string());
+            assert_eq!(values(view), json!(expected));
         });
     }
 }

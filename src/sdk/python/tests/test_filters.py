@@ -52,6 +52,7 @@ def test_a_joined_view_is_filtered_and_cached(
     view = db.create_view(definition, exist_ok=True)
     assert caplog.messages == []
 
+    assert view.count(1.0) == 2
     [row] = view.lookup(1, filter=[("customer.name", "==", "Ana"), ("lines.0", "exists", True)]).all()
     assert row.json == {"id": 8, "user": 1, "lines": [{"order": 8}], "customer": {"name": "Ana"}}
 
@@ -110,8 +111,8 @@ def test_a_question_that_cannot_work_is_logged_once(
 
     caplog.clear()
     assert len(table.scan(filter=[("coupon", "==", "x")]).all()) == 1
+    assert table.count(filter=[("coupon", "!=", "y")]) == 1
     assert caplog.messages == []
-    assert "without a value in coupon" in warning_of(table.count(filter=[("coupon", "!=", "y")]), 12)
     assert "the field cupon" in warning_of(table.count(filter=[("cupon", "==", "y")]), 0)
     assert "the field cupon" in warning_of(len(table.scan(filter=[("cupon", "exists", False)], limit=2).all()), 2)
     assert "no field user, only at" in warning_of(view.lookup("ana", filter=[("user", "==", "ana")]).all(), [])

@@ -109,8 +109,8 @@ test("a question that cannot work gives one warning", async (t) => {
     match(warnings.pop() ?? "", warning);
   };
   equal((await table.scan({ filter: [["coupon", "=", "x"]] }).toArray()).length, 1);
+  equal(await table.count({ filter: [["coupon", "!=", "y"]] }), 1);
   equal(warnings.length, 0);
-  warns(await table.count({ filter: [["coupon", "!=", "y"]] }), 12, /without a value in coupon/);
   const filter: FieldTest[] = [["cupon", "absent"]];
   warns(await table.count({ filter }), 12, /the field cupon/);
   warns((await table.scan({ filter, limit: 2 }).toArray()).length, 2, /the field cupon/);
