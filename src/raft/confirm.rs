@@ -8,8 +8,7 @@
 //! 2. It takes the highest commit index that it has applied or sent. No client can have seen a later entry.
 //! 3. It sends its vote to as few voters as a majority needs. They compare it with their own as soon as it arrives.
 //!
-//! The request is an append request without entries. So a node of an older release treats it as a heartbeat, and its
-//! response proves the same.
+//! The request is an append request without entries, like a heartbeat.
 //!
 //! openraft confirms in all other cases: in a new term, while members change, and if a voter refuses or is late. So all
 //! errors are openraft's. Time only decides which voters are asked, never whether the leadership is confirmed.
@@ -123,7 +122,7 @@ impl Group {
             Err(error) => error,
         };
 
-        // A leader without a quorum must stop sending, or followers of older releases would never elect another one.
+        // A leader without a quorum must stop sending, so that its followers can elect another one.
         *self.inner.confirmer.leadership.lock() = None;
         Err(match error {
             RaftError::APIError(LinearizableReadError::ForwardToLeader(forward)) => {

@@ -1,7 +1,6 @@
 //! Converts scans and lookups with a filter between protobuf and their plain form.
 //!
-//! They have methods of their own, which a node of an older release refuses. It would ignore a new field, and return all
-//! rows.
+//! They have methods of their own.
 
 use trivet_base::document::{FILTER_TESTS_MAX, check_filter_test};
 use trivet_base::types::{Error, FieldTest, Request, Result, ScanRequest};
@@ -75,7 +74,7 @@ mod tests {
         let decoded = match encode_scan("t", scan) {
             Call::FilteredScan(question) => (*question).decode(&Limits::default()),
             Call::FilteredLookup(question) => (*question).decode(&Limits::default()),
-            other => panic!("an older node would answer {other:?} without the filter"),
+            other => panic!("{other:?} has no filter"),
         };
         Ok(decoded?.1)
     }

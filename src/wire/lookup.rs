@@ -1,7 +1,6 @@
 //! Converts lookups and their pages between protobuf and their plain form.
 //!
-//! In plain form, a lookup is a scan with other bounds. It has a message of its own, because a node of an older release
-//! would ignore bounds that it does not know, and return the whole view.
+//! In plain form, a lookup is a scan with other bounds. It has a message of its own.
 
 use std::sync::Arc;
 use trivet_base::types::{

@@ -29,7 +29,7 @@ async fn snapshots_name_the_present_and_new_tables_refuse_earlier_moments_and_cu
 
     cluster.trivet(&["table", "truncate", "t", "--yes"]).ok();
     let table = connect(&cluster).await.table("t");
-    // Clients of 0.3.0 take the newest version in a response for a snapshot.
+    // The newest version in a response is readable, although the table is empty.
     let newest = table.get_with("k", ReadLevel::Linearizable).await.unwrap().header.as_of;
     assert_eq!(table.at(ReadLevel::AsOf(newest)).get("k").await.unwrap().body, None);
     table.put("k", "7").await.unwrap();

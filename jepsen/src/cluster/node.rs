@@ -164,8 +164,8 @@ impl Node {
             // the run, because no fault excuses that line.
             command.args(["--set", "views.scrub_every_ms=2000"]);
         }
-        if fixed.other.is_none() && !fixed.default_settings {
-            // Shards join their carriers again between two faults. Earlier releases do not know this key.
+        if !fixed.default_settings {
+            // Shards join their carriers again between two faults.
             command.args(["--set", "carriers.gather_after_ms=100"]);
         }
         if let Some(connections) = &fixed.connections {

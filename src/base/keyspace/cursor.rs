@@ -71,7 +71,7 @@ impl ScanCursor {
     }
 }
 
-/// The cut at which the scan of a view continues. It follows the key, so released clients still route by the cursor.
+/// The cut at which the scan of a view continues. It follows the key, so clients can route by the cursor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CursorCut {
     /// The version of the first page.
@@ -104,8 +104,7 @@ impl CursorCut {
     }
 }
 
-/// What the earlier pages have met at the paths of a filter. It follows the key, and comes before a [`CursorCut`]. A node
-/// of 0.5 would take it for a part of the key.
+/// What the earlier pages have met at the paths of a filter. It follows the key, and comes before a [`CursorCut`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CursorEvidence {
     /// The checksum of the tests, because the filter may change between pages.

@@ -35,7 +35,7 @@ impl ScanBounds {
     /// Selects only the rows that pass all these tests, and those of earlier calls. A value that is no JSON object
     /// passes no test. The nodes still read all rows within the bounds.
     ///
-    /// From level 5 on, a path also leads into lists: a comparison passes if any element passes, and `!=` if no element
+    /// A path also leads into lists: a comparison passes if any element passes, and `!=` if no element
     /// is equal. A test that cannot work gives a [warning](super::Page::warnings).
     pub fn filter(self, tests: impl IntoIterator<Item = FieldTest>) -> ScanBounds {
         let tests: Vec<FieldTest> = self.tests().iter().cloned().chain(tests).collect();

@@ -1,7 +1,7 @@
 //! Plans the steps for the families and owners of tables.
 //!
-//! Neither is part of a table's canonical definition: the command line of an older release would find a difference
-//! that it cannot remove. The steps follow those of the views, because a view confirms the path of an owner.
+//! Neither is part of a table's canonical definition: they are steps of their own. These
+//! steps follow those of the views, because a view confirms the path of an owner.
 
 use serde_json::{Value, json};
 use trivet_base::catalog::change::{FAMILY_TABLES_MAX, LocalityChange};

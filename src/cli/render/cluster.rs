@@ -523,12 +523,13 @@ mod tests {
             leaders: (healthy || id != 3).then_some(3),
         };
         let slow = |id| Problem::of_node(ProblemCode::DiskSlow, NodeId(id), "the disk is slow");
+        let down = Problem::new(ProblemCode::NodeDown, "node n3 has not been heard from for 12 s".to_owned());
         ClusterStatus {
             cluster: ClusterId(0xabc),
             node: NodeId(1),
             healthy,
-            problems: if healthy { vec![] } else { vec!["node n3 has not been heard from for 12 s".to_owned()] },
-            findings: if healthy { vec![] } else { [1, 2].map(slow).into() },
+            problems: if healthy { vec![] } else { vec![down.sentence.clone()] },
+            findings: if healthy { vec![] } else { vec![down, slow(1), slow(2)] },
             notes: vec!["node 2 drains: 8 replicas are still to move".to_owned()],
             nodes: (1..=3).map(node).collect(),
             tables: if healthy { all_tables() } else { vec![] },

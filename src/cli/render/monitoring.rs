@@ -15,14 +15,7 @@ const NO_SLOW_CALLS: &str = "no slow calls\n";
 
 /// The problems, warnings and notes of a status. Code and remedy follow the sentences that share them.
 pub(super) fn findings(status: &ClusterStatus) -> String {
-    let coded: BTreeSet<&String> = status.findings.iter().map(|problem| &problem.sentence).collect();
-    let plain = |label: &str, sentences: &[String]| -> String {
-        let uncoded = sentences.iter().filter(|sentence| !coded.contains(sentence));
-        uncoded.map(|sentence| format!("  {label}: {sentence}\n")).collect()
-    };
-
-    // A node of an older release sends its problems without codes.
-    let mut text = plain("problem", &status.problems);
+    let mut text = String::new();
     let mut shown = BTreeSet::new();
     for first in status.findings.iter().filter(|problem| shown.insert(&problem.code)) {
         let label = if first.severity == Severity::Error { "problem" } else { "warning" };
@@ -31,7 +24,10 @@ pub(super) fn findings(status: &ClusterStatus) -> String {
         }
         text.push_str(&format!("    {}: {}\n", first.code, first.remedy));
     }
-    text + &plain("note", &status.notes)
+
+    let notes = status.notes.iter().filter(|note| status.findings.iter().all(|problem| problem.sentence != **note));
+    text.extend(notes.map(|note| format!("  note: {note}\n")));
+    text
 }
 
 /// A line for each node whose calls are missing in a report.

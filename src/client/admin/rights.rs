@@ -8,8 +8,8 @@ use trivet_wire::access::{AccessList, WhoAmIResponse};
 
 use crate::admin::Admin;
 
-/// The roles of one caller. All checks pass for a caller without roles, such as a node, and if the node's release does
-/// not report grants.
+/// The roles of one caller. All checks pass for a caller without roles, such as a node, and if this build cannot
+/// read the grants.
 #[derive(Clone, Debug, Default)]
 pub struct CallerRights {
     /// Has the caller as its only user, if the grants are known.

@@ -26,8 +26,8 @@ impl Admin {
         Ok(report.settings.into_iter().filter_map(|setting| Some((setting.key, setting.value?))).collect())
     }
 
-    /// Sets and resets settings, all together or not at all. Returns when the nodes that respond use them. Needs feature
-    /// level 3 and the right `cluster`.
+    /// Sets and resets settings, all together or not at all. Returns when the nodes that respond use them. Needs the
+    /// right `cluster`.
     ///
     /// Errors: `INVALID_REQUEST` with the key and the reason; `RESULT_UNDETERMINED` if the node failed during the call,
     /// which can then be repeated.

@@ -1,8 +1,7 @@
 //! What an order records besides its status: a credit, partial refunds, named steps, and fields that were set later.
 //!
-//! Clients of 0.4.0 parse and rewrite documents themselves, and the views that they create add `amount`. They read no
-//! negative number and no further status, and take the last entry of the trace for the last change of status. But they
-//! keep fields that they do not know. So all of this stands in such fields, which a plain order lacks:
+//! Views add `amount`, and readers take the last entry of the trace for the last change of status. So all of this
+//! stands in fields of its own, which a plain order lacks:
 //!
 //! | field | content |
 //! |---|---|
@@ -109,7 +108,7 @@ impl Order {
             return Some(step);
         }
 
-        // A client of 0.4.0 leaves the step of a rejected refund in the document, also when it requests another one.
+        // A stored order can still have the step of a rejected refund, also during a later refund.
         let made = self.changes().into_iter().rfind(|change| change.to.as_ref() == Some(&step));
         made.is_none_or(|change| change.at_ms >= self.updated_ms).then_some(step)
     }

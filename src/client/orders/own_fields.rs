@@ -186,8 +186,7 @@ impl OwnFields {
         self.is_empty() && !self.has_items()
     }
 
-    /// Writes the fields for a reservation, with those of the items as the field `items`. A client of 0.4.0 then sees
-    /// other content, and does not finish the submission without them.
+    /// Writes the fields for a reservation, with those of the items as the field `items`.
     pub(super) fn serialize_with_items<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if !self.has_items() {
             return self.serialize(serializer);

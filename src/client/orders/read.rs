@@ -326,7 +326,7 @@ impl ListParams {
         self.statuses.is_empty() || self.statuses.contains(&status)
     }
 
-    /// The rows of the view to read. Without times, this is a plain scan, which nodes of every release answer.
+    /// The rows of the view to read. Without times, this is a plain scan.
     fn bounds(&self) -> ScanBounds {
         if self.since_ms.is_none() && self.until_ms.is_none() {
             return ScanBounds::Tag(keys::view_tag(&self.user_id));

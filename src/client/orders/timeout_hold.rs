@@ -1,7 +1,7 @@
 //! Holds the timeouts of checkouts after the data has gone back in time, until an operator releases them.
 //!
 //! Such data lacks the newest payments. A timeout would cancel a paid order and sell its stock again, and a cancellation
-//! is final. The hold is made of rows of the queue (`queue::hold`), so it stops the workers of every release, and backups
+//! is final. The hold is made of rows of the queue (`queue::hold`), so it stops all workers, and backups
 //! and mirrors keep it. Later checkouts put their timeouts into the schedule as always.
 //!
 //! | event | hold |

@@ -57,7 +57,7 @@ pub fn head_keys() -> Vec<Bytes> {
 pub(super) struct Head {
     /// Scans of all jobs begin here.
     pub(super) from: SchedulePosition,
-    /// Scans of one priority begin here. Workers of 0.3.0 drop this field, which only makes the next scan longer.
+    /// Scans of one priority begin here. A stored row may lack this field, which only makes the next scan longer.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     from_by_priority: BTreeMap<u32, SchedulePosition>,
     /// About how many jobs workers have taken since the floor rose.

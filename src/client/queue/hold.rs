@@ -1,7 +1,7 @@
 //! Takes jobs out of their schedules, and puts them back.
 //!
 //! A *held* job has the row `held/{L}KEY` instead of its rows `due/` and `priority/`. Its own row keeps its content.
-//! Workers of every release find jobs only through the schedules, so none takes a held job. A restore or a promotion
+//! Workers find jobs only through the schedules, so none takes a held job. A restore or a promotion
 //! holds jobs without reading them: it replaces each row of a schedule by the row that [`held_key`] names.
 
 use bytes::Bytes;

@@ -204,7 +204,7 @@ impl Job {
     }
 
     /// The token of the next delivery, in a shard whose time has reached `shard_ms`. The row stores it, so it also holds in
-    /// a mirror. It is at most the version of that row, which clients up to version 0.4.0 use as their token.
+    /// a mirror. It is at most the version of that row.
     pub(super) fn next_token(&self, shard_ms: u64) -> u64 {
         let version = self.row.as_ref().map_or(0, |row| row.timestamp.0);
         version.max(self.token).saturating_add(1).max(Timestamp::from_millis(shard_ms).0)

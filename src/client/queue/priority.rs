@@ -1,7 +1,7 @@
 //! Finds the due jobs with the highest priority in all lanes.
 //!
 //! A job with a priority above 0 is in two schedules of its lane: that of all jobs, and that of its priority. The first
-//! alone serves counts, waiting workers and clients of 0.3.0. The second only lets a worker find the job earlier.
+//! alone serves counts and waiting workers. The second only lets a worker find the job earlier.
 //!
 //! Before the first job with a priority, its producer *announces* this priority in the row `priorities` of every lane. A
 //! worker reads that row together with the head. So a queue without priorities needs no further request.

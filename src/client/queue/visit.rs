@@ -77,7 +77,7 @@ impl Queue {
                     if is_enough || taking.is_full() || next_ms > self.now_ms() {
                         return Ok(Some(next_ms));
                     }
-                    // Workers of 0.3.0 leave the rows of a priority behind, so many may be outdated.
+                    // A stored queue can have many outdated rows of a priority.
                     if schedule.priority > 0 {
                         rows_max = (2 * rows_max).min(TAKE_MAX);
                     }

@@ -2,8 +2,8 @@
 //!
 //! A number of missing entries says little: a busy follower always lacks some, and a few can hold gigabytes. So a voter
 //! *lags* if it does not reach, within about a second, the position that its leader had applied when the check began.
-//! That target does not move, so a voter that keeps up passes under any load. The check needs only the reports that
-//! every release sends.
+//! That target does not move, so a voter that keeps up passes under any load. The check needs only the reports of
+//! the nodes.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -84,7 +84,7 @@ pub fn notes(directory: &Directory, now_ms: u64) -> Vec<String> {
     let overdue = directory.holds().filter(|(_, hold)| hold.awaits_next && hold.until_ms <= now_ms);
     let note = |(place, hold): (&str, &HoldRow)| {
         let late = age_text(Duration::from_millis(now_ms - hold.until_ms));
-        // Any user with the right `backup` chooses this name, and clients of 0.3.0 print it as it is.
+        // Any user with the right `backup` chooses this name, and a client may print it as it is.
         let place = printable(place);
         format!(
             "the next backup to {place} is {late} overdue: run `trivet backup` again. It may contain all rows, because \

@@ -19,11 +19,11 @@ pub struct FeedPosition {
     pub plan: FeedPlan,
 }
 
-/// The stored form of a position. A runner of version 0.4 can continue at it.
+/// The stored form of a position.
 #[derive(Serialize, Deserialize)]
 struct StoredPosition {
     cursors: Vec<Cursor>,
-    /// For each server, the end of its [`COMMIT_STREAM`]. Version 0.4 would take that stream for lost transactions.
+    /// For each server, the end of its [`COMMIT_STREAM`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     commits: Vec<Option<Point>>,
     plan: FeedPlan,
@@ -220,7 +220,7 @@ pub struct Sweep {
     /// The progress that the status shows.
     #[serde(default, skip_serializing_if = "is_default")]
     pub tally: SweepTally,
-    /// Whether it gives the documents their present fields. A runner of version 0.5 continues it as a regular repair.
+    /// Whether it gives the documents their present fields.
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_update: bool,
 }

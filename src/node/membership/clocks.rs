@@ -12,9 +12,7 @@
 //! so no value expires, no history is trimmed and no shard's time advances.
 //!
 //! A member reports its wall clock, in milliseconds, in the response to an identity request. The clock is assumed to
-//! have been read in the middle of the round trip, whose duration is limited by [`ASK_TIMEOUT`]. Nodes of older
-//! releases do not report their clock. For them, the `date` header of the gRPC response is used, which is precise to a
-//! second.
+//! have been read in the middle of the round trip, whose duration is limited by [`ASK_TIMEOUT`].
 //!
 //! Every member asks every other one. With TLS the connections stay open, because a handshake for each request would
 //! take a whole core in a cluster of little more than a hundred nodes.
@@ -298,8 +296,7 @@ impl MemberClocks {
     /// Sends one request for a member's clocks.
     async fn request(&self, address: &str, to: To, within: Duration) -> Option<(NodeId, Clocks)> {
         let asked = self.member.clock().now();
-        let (body, date_ms) =
-            self.member.peers().ask_dated(address, to, Introduction::KIND, Bytes::new(), within).await.ok()?;
+        let body = self.member.peers().ask_at(address, to, Introduction::KIND, Bytes::new(), within).await.ok()?;
 
         // The other node is assumed to have read its clock in the middle of the round trip.
         let passed = self.member.clock().now().saturating_duration_since(asked) / 2;
@@ -310,7 +307,7 @@ impl MemberClocks {
         if answer.cluster.is_some() {
             self.member.peers().note_answer(answer.node);
         }
-        let machine = answer.machine_ms.or(date_ms).map(lead)?;
+        let machine = answer.machine_ms.map(lead)?;
         (answer.node != self.member.id()).then_some((answer.node, Clocks { machine, kept: answer.wall_ms.map(lead) }))
     }
 }

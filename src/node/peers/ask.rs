@@ -98,14 +98,13 @@ pub struct IdentityAnswer {
     pub cluster: Option<ClusterId>,
     /// Random id of the node's data directory. A wiped node gets a new one.
     pub incarnation: Incarnation,
-    /// The address at which others should reach the node. Empty from nodes of version 0.1.0.
+    /// The address at which others should reach the node.
     #[serde(default)]
     pub address: String,
     /// The addresses of the other nodes, as far as the node knows them. Only sent to members of its cluster.
     #[serde(default)]
     pub others: Vec<String>,
-    /// The wall clock of the node's machine, in milliseconds since 1970. `None` from older releases that do not compare
-    /// clocks.
+    /// The wall clock of the node's machine, in milliseconds since 1970.
     #[serde(default)]
     pub machine_ms: Option<u64>,
     /// The wall time with which the node stamps versions, if a majority of the members has confirmed it.

@@ -1,6 +1,6 @@
 //! Sends requests ([`ask`]) to other nodes.
 
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
 
 use bytes::Bytes;
 use serde::de::DeserializeOwned;
@@ -125,19 +125,6 @@ impl Peers {
 
     /// Sends an infrequent request to an address; see [`super::ask`].
     pub async fn ask_at(&self, address: &str, to: To, kind: &str, body: Bytes, within: Duration) -> Result<Bytes> {
-        self.ask_dated(address, to, kind, body, within).await.map(|(answer, _)| answer)
-    }
-
-    /// Like [`Peers::ask_at`], but also returns the `date` header of the response, in milliseconds since 1970, precise
-    /// to a second.
-    pub async fn ask_dated(
-        &self,
-        address: &str,
-        to: To,
-        kind: &str,
-        body: Bytes,
-        within: Duration,
-    ) -> Result<(Bytes, Option<u64>)> {
         let request = self.request(to, kind, body);
 
         // Keep the connection only with TLS, whose handshake costs more than most requests.
@@ -165,8 +152,7 @@ impl Peers {
                 }
             })?;
 
-            let date_ms = answer.metadata().get("date").and_then(|date| date_ms(date.to_str().ok()?));
-            Ok((answer.into_inner().body, date_ms))
+            Ok(answer.into_inner().body)
         };
 
         // A kept connection that has failed may be half-open, so the next request opens a new one.
@@ -181,22 +167,4 @@ impl Peers {
 /// The error for a node that did not respond in time.
 fn no_answer_in_time(address: &str) -> Error {
     Error::new(Reason::DeadlineExceeded, format!("the node at {address} did not answer in time"))
-}
-
-/// Converts an HTTP date to milliseconds since 1970. The date is precise to a second, so the result is the middle of
-/// that second.
-fn date_ms(text: &str) -> Option<u64> {
-    let since = httpdate::parse_http_date(text).ok()?.duration_since(UNIX_EPOCH).ok()?;
-    u64::try_from(since.as_millis()).ok()?.checked_add(500)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_date_header_of_a_response_is_parsed() {
-        assert_eq!(date_ms("Fri, 18 Dec 2026 04:28:57 GMT"), Some(1_797_568_137_500));
-        assert_eq!(date_ms("yesterday"), None);
-    }
 }

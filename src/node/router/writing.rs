@@ -7,8 +7,8 @@ use bytes::Bytes;
 use trivet_base::catalog::TableEntry;
 use trivet_base::runtime::{Instant, sleep};
 use trivet_base::types::{
-    Action, Answer, Condition, Error, Level, Operation, Outcome, Reason, Request, Response, Result, Role,
-    ShardDescriptor, Timestamp, Transaction, Write,
+    Action, Answer, Condition, Error, Operation, Outcome, Reason, Request, Response, Result, Role, ShardDescriptor,
+    Timestamp, Transaction, Write,
 };
 use trivet_shard::{Command, Served, Shard, SourceProof, WriteSettings};
 
@@ -81,7 +81,6 @@ impl Router {
         transaction: &Transaction,
         context: Context,
     ) -> Result<Answer<Outcome>> {
-        self.member.directory().level().level.require(Level::TRANSACTIONS, "transactions")?;
         let (name, _) = transaction.anchor().ok_or_else(empty)?;
         if name != entry.descriptor.name {
             return Err(Error::invalid("the call of a transaction must name the table of its first key"));

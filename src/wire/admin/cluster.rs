@@ -119,7 +119,7 @@ pub struct ClusterStatus {
     pub healthy: bool,
     /// The problems, one sentence each.
     pub problems: Vec<String>,
-    /// The same problems and then the warnings, each with code and remedy. Empty from nodes of version 0.1.
+    /// The same problems and then the warnings, each with code and remedy.
     pub findings: Vec<Problem>,
     /// Current activities that are not problems, one sentence each.
     pub notes: Vec<String>,

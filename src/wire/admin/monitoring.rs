@@ -50,7 +50,7 @@ pub struct SlowCall {
 pub struct SlowCalls {
     /// The calls, newest first.
     pub calls: Vec<SlowCall>,
-    /// The nodes whose calls are missing, because they did not respond or run an older build.
+    /// The nodes whose calls are missing, because they did not respond.
     pub missing: Vec<NodeId>,
 }
 
@@ -111,7 +111,7 @@ pub struct TableLoad {
 pub struct TableLoads {
     /// The tables and views, without the system table.
     pub tables: Vec<TableLoad>,
-    /// The nodes whose calls are not counted, because they did not respond or run an older build.
+    /// The nodes whose calls are not counted, because they did not respond.
     pub missing: Vec<NodeId>,
 }
 

@@ -34,7 +34,7 @@ pub struct NodeProbes {
 pub struct ProbeReport {
     /// The nodes that responded.
     pub nodes: Vec<NodeProbes>,
-    /// The nodes that did not respond or run an older build. Their share of the groups has no probes.
+    /// The nodes that did not respond. Their share of the groups has no probes.
     pub missing: Vec<NodeId>,
     /// The first group of the next page; `None` on the last page.
     pub next: Option<ShardId>,

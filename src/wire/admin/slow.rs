@@ -155,7 +155,7 @@ pub struct SlowReport {
     pub groups: Vec<SlowGroup>,
     /// The number of matching calls.
     pub matching: u32,
-    /// The nodes whose calls are missing, because they did not respond or run an older build.
+    /// The nodes whose calls are missing, because they did not respond.
     pub missing: Vec<NodeId>,
 }
 

@@ -47,7 +47,7 @@ const MINE: &str = "name = 'mine'
 const WHOLE_ORDER: &str = r#"{"items":[{"product_id":5,"product":{"title":"Lamp"}}]}"#;
 
 const CHECK: &str = "link check --connections connections.toml";
-/// Further tables, so that a schema exceeds the 64 tables of a link below feature level 5.
+/// Further tables, so that a schema exceeds 64 tables.
 const FILLERS: usize = 62;
 
 /// A database with [`SHOP`], and a cluster whose runner allows its tables and `further` ones.

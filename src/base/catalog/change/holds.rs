@@ -7,7 +7,7 @@ use crate::types::{Error, Result};
 
 impl HoldRow {
     /// The name of the hold whose `from` is the version of the last complete backup. It has no tables, so it keeps no
-    /// history, and nodes of every release store it.
+    /// history.
     #[doc(hidden)]
     pub const LAST_BACKUP: &str = "trivet.last-backup";
 }

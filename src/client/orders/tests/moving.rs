@@ -108,7 +108,8 @@ async fn an_order_transition_can_require_a_version_of_the_order() {
     let created = store.create(&new_order("r-1", "cart-1")).await.expect("created");
     let id = created.found.order.order_id;
     let params = |version| TransitionParams { if_version: Some(version), ..step(&id, Status::Paid, "pay") };
-    let message = refused(store.transition(&params(Timestamp(1))).await, Reason::PreconditionFailed);
+    let message =
+        refused(store.transition(&params(Timestamp(created.found.version.0 + 1))).await, Reason::PreconditionFailed);
     assert!(message.contains(&format!("version {}", created.found.version)), "{message}");
     store.transition(&params(created.found.version)).await.expect("the version it has");
     store.transition(&params(created.found.version)).await.expect("a repeat, though the version has changed");
