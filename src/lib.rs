@@ -3,27 +3,15 @@
 //! Applications begin at [`client::Client`]. Without the default feature `server`, this crate is the client alone and
 //! needs neither RocksDB nor openraft.
 //!
-//! The code is in the crates beside this file, which docs/internals/architecture.md explains. `src/api/` lists each of
-//! their names that programs may use. All other names of those crates are internal.
+//! This crate exports the calls that docs/build/rust.md shows, and the types of their parameters and results. The code
+//! is in the crates beside this file, which docs/internals/architecture.md explains. Their other names are internal.
 
 mod api;
 
+#[cfg(feature = "server")]
+pub use api::server::{server, testing};
 pub use api::{
-    base::{access, catalog, keyspace, limits, runtime, types},
+    base::{keyspace, types},
     client::{client, orders, queue},
     wire::wire,
 };
-#[cfg(feature = "server")]
-pub use api::{
-    control::{control, placement, recover},
-    node::{membership, monitor, node, peers, replicas, router, rules, security, views},
-    projection::projection,
-    raft::raft,
-    server::{console, ops, server, service, testing},
-    shard::shard,
-    storage::storage,
-};
-
-#[cfg(feature = "server")]
-#[doc(hidden)]
-pub mod fuzzing;

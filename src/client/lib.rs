@@ -59,7 +59,6 @@ mod channel;
 mod commit;
 mod definitions;
 mod fallback;
-mod former_names;
 pub mod leftovers;
 mod options;
 mod origin;

@@ -31,7 +31,6 @@ mod balancing;
 mod capacity;
 mod catalog_writes;
 mod duties;
-mod former_names;
 mod handle;
 mod links;
 mod mirror;

@@ -42,7 +42,7 @@ mod systems;
 pub use connections::Connections;
 pub use context::{Context, Failure, LastError, Notes};
 pub use letters::{DeadLetter, dead_letters};
-pub use listing::{DerivedFile, Selection, define_schema, derive_file};
+pub use listing::{DerivedFile, Selection, derive_file};
 pub use preparation::{Preparation, prepare};
 pub use runner::Runner;
 pub use systems::check;

@@ -7,6 +7,7 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use tokio::sync::{mpsc, oneshot};
 use tokio_stream::wrappers::ReceiverStream;
+use tonic::codegen::BoxStream;
 use tonic::codegen::http::HeaderMap;
 use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Status, Streaming};
@@ -89,9 +90,7 @@ impl PeerService {
 
 #[tonic::async_trait]
 impl Peer for PeerService {
-    type FramesStream = ReceiverStream<Result<FrameBatch, Status>>;
-
-    async fn frames(&self, request: Request<Streaming<FrameBatch>>) -> Result<Response<Self::FramesStream>, Status> {
+    async fn frames(&self, request: Request<Streaming<FrameBatch>>) -> Result<Response<BoxStream<FrameBatch>>, Status> {
         let (metadata, _, mut incoming) = request.into_parts();
         let hello = incoming
             .message()
@@ -106,7 +105,8 @@ impl Peer for PeerService {
 
         let mut headers = HeaderMap::new();
         version::state(&mut headers);
-        Ok(Response::from_parts(MetadataMap::from_headers(headers), ReceiverStream::new(outgoing), Default::default()))
+        let batches: BoxStream<FrameBatch> = Box::pin(ReceiverStream::new(outgoing));
+        Ok(Response::from_parts(MetadataMap::from_headers(headers), batches, Default::default()))
     }
 
     async fn snapshot(&self, request: Request<Streaming<SnapshotChunk>>) -> Result<Response<SnapshotDone>, Status> {

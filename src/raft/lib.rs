@@ -52,7 +52,6 @@ mod commit_delay;
 mod confirm;
 mod error;
 mod first_entry;
-mod former_names;
 #[doc(hidden)]
 pub mod fuzz;
 mod group;

@@ -58,7 +58,6 @@ pub struct Config {
     pub zone: String,
     /// The initial nodes of a new cluster, `id=host:port` each. A node that is already a member uses the addresses only
     /// to find the other nodes.
-    #[serde(alias = "peers")]
     pub found: Vec<String>,
     /// Nodes of the cluster to join, `host:port` each. A node that is already a member uses the addresses only to find
     /// the other nodes.

@@ -41,7 +41,7 @@ pub struct Flags {
     #[arg(long, value_name = "NAME")]
     pub zone: Option<String>,
     /// Create a cluster with these nodes, including this one; use the same list on each of them
-    #[arg(long, alias = "peers", value_name = "ID=HOST:PORT", value_delimiter = ',', conflicts_with = "join")]
+    #[arg(long, value_name = "ID=HOST:PORT", value_delimiter = ',', conflicts_with = "join")]
     pub found: Option<Vec<String>>,
     /// Join the cluster of these nodes; a member uses them to find the others if addresses have changed
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',')]

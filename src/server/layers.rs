@@ -168,11 +168,10 @@ impl MergedLayers {
 
         merge(&mut self.table, table_of(&config), &mut |key| given(spans.get_ref(), key));
 
-        // Later errors name the line of their key. `peers` is an alias of `found`.
+        // Later errors name the line of their key.
         let mut lines = Vec::new();
         collect_lines(spans.get_ref(), "", &mut lines);
         for (key, offset) in lines {
-            let key = if key == "peers" { "found".to_owned() } else { key };
             self.origins.insert(key, ValueSource::Line(at(offset)));
         }
         Ok(())
@@ -296,7 +295,7 @@ fn merge(into: &mut Table, from: Table, wanted: &mut dyn FnMut(&str) -> bool) {
 fn given(table: &DeTable<'_>, key: &str) -> bool {
     let mut lines = Vec::new();
     collect_lines(table, "", &mut lines);
-    lines.iter().any(|(name, _)| name == key || (key == "found" && name == "peers"))
+    lines.iter().any(|(name, _)| name == key)
 }
 
 /// Collects the dotted names (such as `log.level`) of all values in a file, with the offset of each name.
@@ -399,7 +398,7 @@ mod tests {
 
     #[test]
     fn settings_that_are_lists_can_be_given_in_the_file_or_the_environment() {
-        let file = "peers = [\"1=127.0.0.1:7401\", \"2=b:1\"]\n";
+        let file = "found = [\"1=127.0.0.1:7401\", \"2=b:1\"]\n";
         assert_eq!(Layers { file, ..Layers::default() }.load().unwrap().founders().len(), 2);
         let environment = &[("TRIVET_JOIN", "a:1, b:2")];
         assert_eq!(Layers { environment, ..Layers::default() }.load().unwrap().join, ["a:1", "b:2"]);

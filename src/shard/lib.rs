@@ -45,7 +45,6 @@ mod carrier;
 mod changes;
 mod faults;
 mod feeds;
-mod former_names;
 #[doc(hidden)]
 pub mod fuzz;
 mod handle;
@@ -68,8 +67,6 @@ pub use carrier::Departure;
 pub use changes::marks::{DeliveryMarks, MarkCommand};
 pub use changes::page::{ALL_STORED_VERSIONS, FollowRequest, ShardChanges};
 pub use feeds::{FeedCommand, Feeds};
-#[doc(hidden)]
-pub use former_names::*;
 pub use handle::{Served, Shard, SourceProof};
 pub use owners::state::{LocalViews, NOTICES_MAX, Notice, OwnerCommand, Ownership};
 pub use proposing::command::{Command, WriteSettings};

@@ -25,7 +25,6 @@ pub mod channel;
 mod check;
 mod feed;
 mod filter;
-mod former_names;
 mod lookup;
 mod names;
 pub mod order_page;
@@ -42,8 +41,6 @@ pub use answers::{decode_header, encode_header};
 pub use channel::Channel;
 pub use check::check;
 pub use errors::{error_of_failure, error_of_status, explain, to_failure, to_status};
-#[doc(hidden)]
-pub use former_names::*;
 /// Metadata of a unary call: its class, `critical`, `normal` or `bulk`.
 pub const CLASS_HEADER: &str = "trivet-class";
 /// Metadata of a unary call: the end user on whose behalf it is made.

@@ -30,6 +30,6 @@ pub mod internal {
 /// The file descriptors of all public services, for server reflection.
 pub const DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/trivet_v1.bin"));
 
-/// The file descriptors of the public and the internal messages. Tests compare them with those of the releases.
+/// The file descriptors of the public and the internal messages, for tests that call every method.
 #[doc(hidden)]
 pub const ALL_DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/trivet_all.bin"));

@@ -6,7 +6,7 @@ mod starting;
 
 use std::time::Duration;
 
-use trivet::client::Client;
+use trivet_client::Client;
 
 use crate::harness::{Cluster, Entry, client_options, eventually, http};
 

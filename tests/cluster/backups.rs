@@ -9,9 +9,9 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
-use trivet::client::Client;
-use trivet::orders::{Amount, NewOrder, Orders, Submission};
-use trivet::types::{ReadLevel, ScanBounds, Timestamp};
+use trivet_base::types::{ReadLevel, ScanBounds, Timestamp};
+use trivet_client::Client;
+use trivet_client::orders::{Amount, NewOrder, Orders, Submission};
 
 use crate::harness::{
     Cluster, HEALTHY_WITHIN, binary, command_line, count_reaches, eventually, finish, free_port, python_environment,
@@ -260,10 +260,8 @@ async fn a_snapshot_shows_all_tables_at_one_version() {
         }
         // Every node can choose a snapshot for clients in other languages.
         for node in cluster.ids() {
-            let request = trivet::wire::proto::v1::SnapshotRequest {
-                tables: vec!["t".into(), "other".into()],
-                beyond_cut: false,
-            };
+            let request =
+                trivet_wire::proto::v1::SnapshotRequest { tables: vec!["t".into(), "other".into()], beyond_cut: false };
             let chosen = cluster.kv(node).snapshot(request).await.expect("a version").into_inner().version;
             assert!(chosen > version.parse().expect("a number"));
         }

@@ -45,7 +45,7 @@ async fn a_node_with_a_full_disk_transfers_its_leaderships_and_no_call_fails() {
     assert_eq!(code, 200, "reads at the level any need no free disk space: {text}");
     let seen = cluster.unhealthy().await.expect("a disk that is nearly full is a problem");
     assert!(seen.contains("node 3: the disk is nearly full"), "{seen}");
-    crate::monitoring::reported(&cluster, trivet::types::ProblemCode::DiskFull).await;
+    crate::monitoring::reported(&cluster, trivet_base::types::ProblemCode::DiskFull).await;
     // A node that leads no shard sends no heartbeats and so receives no answers to them. After this time, it would consider
     // the other nodes dead, and accept entries to keep a majority, if it did not ask them about their disks.
     tokio::time::sleep(Duration::from_secs(4)).await;

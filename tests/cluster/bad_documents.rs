@@ -4,10 +4,10 @@
 use std::time::Duration;
 
 use serde_json::Value;
-use trivet::client::Client;
-use trivet::types::{ProblemCode, ReadLevel, ScanBounds};
-use trivet::wire::admin::NewView;
-use trivet::wire::proto::v1::{CreateTableRequest, Partitioning};
+use trivet_base::types::{ProblemCode, ReadLevel, ScanBounds};
+use trivet_client::Client;
+use trivet_wire::admin::NewView;
+use trivet_wire::proto::v1::{CreateTableRequest, Partitioning};
 
 use crate::harness::{Cluster, eventually};
 use crate::load::connect;

@@ -4,9 +4,9 @@
 use std::net::TcpListener;
 use std::time::Duration;
 
-use trivet::wire::proto::internal::peer_client::PeerClient;
-use trivet::wire::proto::internal::{AskRequest, FrameBatch};
-use trivet::wire::proto::v1::TopologyRequest;
+use trivet_wire::proto::internal::peer_client::PeerClient;
+use trivet_wire::proto::internal::{AskRequest, FrameBatch};
+use trivet_wire::proto::v1::TopologyRequest;
 
 use crate::harness::{Cluster, Entry, Finished, Node, binary, finish, get, put, refused};
 

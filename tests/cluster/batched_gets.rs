@@ -3,8 +3,8 @@
 use std::cell::Cell;
 
 use futures::future::join_all;
-use trivet::client::{Client, Table};
-use trivet::types::Reason;
+use trivet_base::types::Reason;
+use trivet_client::{Client, Table};
 
 use crate::harness::eventually;
 use crate::security::Secured;

@@ -1,7 +1,7 @@
 //! Keys of one tag share a shard and change together in a batch. A batch across tags is refused.
 
 use crate::harness::{Cluster, batch, delete, get, if_absent, if_version, refused, set};
-use trivet::wire::proto::v1::{CreateTableRequest, Partitioning, ScanRequest, scan_request};
+use trivet_wire::proto::v1::{CreateTableRequest, Partitioning, ScanRequest, scan_request};
 
 const PROFILE: &str = "{user:42}:profile";
 const CART: &str = "{user:42}:cart";

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use serde_json::Value;
-use trivet::wire::proto::v1::TopologyRequest;
+use trivet_wire::proto::v1::TopologyRequest;
 
 use crate::harness::{Cluster, DEADLINE, binary, binary_path, eventually, finish, run};
 use crate::security::Secured;
@@ -55,7 +55,7 @@ async fn the_order_job_and_its_parts_leave_exactly_the_orders_that_they_report()
 
     assert_eq!(job("--keys-beside-user --first 0 --ops 1").json()["listed_orders"], 20);
     let latest = trivet("order list bench-0 --limit 1 -o json").ok();
-    assert!(latest.contains(&trivet::orders::key_for("bench-0", "bench-0")), "{latest}");
+    assert!(latest.contains(&trivet_client::orders::key_for("bench-0", "bench-0")), "{latest}");
 
     // A period without a length ends with each job.
     let paced = job("--first 100 --ops 3 --rate 100 --report-every 0s").ok();

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use trivet::types::ShardId;
+use trivet_base::types::ShardId;
 
 use crate::harness::{Cluster, eventually, get, put};
 use crate::load::connect;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use trivet::wire::proto::v1::ShardInfo;
+use trivet_wire::proto::v1::ShardInfo;
 
 use crate::harness::{Cluster, binary, eventually, finish};
 use crate::load::{Load, connect};

@@ -3,8 +3,8 @@
 use std::time::Instant;
 
 use serde_json::Value;
-use trivet::types::ScanBounds;
-use trivet::wire::proto::v1::{self, ChangesRequest};
+use trivet_base::types::ScanBounds;
+use trivet_wire::proto::v1::{self, ChangesRequest};
 
 use crate::follower::{END_WITHIN, EVERY};
 use crate::harness::{Cluster, refused};
@@ -99,7 +99,7 @@ async fn a_change_stream_fails_with_unknown_table_after_the_table_is_dropped() {
             Ok(_) => assert!(begun.elapsed() < END_WITHIN, "the follower gets no error"),
         }
     };
-    assert_eq!(error.reason, trivet::types::Reason::UnknownTable, "{error}");
+    assert_eq!(error.reason, trivet_base::types::Reason::UnknownTable, "{error}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

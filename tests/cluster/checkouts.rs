@@ -7,12 +7,14 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use futures::StreamExt;
-use trivet::client::Client;
-use trivet::orders::{Amount, CheckedOut, Checkout, CheckoutJob, Item, Move, NewOrder, Order, Orders, OwnFields};
-use trivet::orders::{Status, Submission, TransitionParams};
-use trivet::types::{Kind, Result, ScanBounds};
-use trivet::wire::proto::orders::v1::orders_client::OrdersClient;
-use trivet::wire::proto::orders::v1::{self as grpc, CheckoutRequest, CreateOrderRequest, UserStatsRequest};
+use trivet_base::types::{Kind, Result, ScanBounds};
+use trivet_client::Client;
+use trivet_client::orders::{
+    Amount, CheckedOut, Checkout, CheckoutJob, Item, Move, NewOrder, Order, Orders, OwnFields,
+};
+use trivet_client::orders::{Status, Submission, TransitionParams};
+use trivet_wire::proto::orders::v1::orders_client::OrdersClient;
+use trivet_wire::proto::orders::v1::{self as grpc, CheckoutRequest, CreateOrderRequest, UserStatsRequest};
 
 use crate::harness::{Cluster, eventually, refused, root};
 use crate::load::connect;

@@ -1,7 +1,7 @@
 //! Wall clocks that are wrong by hours. In a cluster, the node with the wrong clock reports it and leads no shard, so
 //! no new version gets a future timestamp. A single node continues to work after its clock is corrected.
 
-use trivet::wire::proto::v1::WriteResponse;
+use trivet_wire::proto::v1::WriteResponse;
 
 use crate::harness::{Cluster, Shim, eventually, fresh_id, get, http, increment, now_ms, put, reason};
 use crate::load::Load;

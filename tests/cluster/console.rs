@@ -13,7 +13,7 @@ mod slow;
 use std::time::Duration;
 
 use serde_json::Value;
-use trivet::console::ROUTES;
+use trivet_server::console::ROUTES;
 
 use crate::harness::{Cluster, Shim, eventually, get, http, put};
 use crate::load::Load;
@@ -178,7 +178,7 @@ async fn a_lagging_view_and_a_slow_disk_are_shown_without_keys_or_values() {
         browser.counts("tbody tr", 1).await;
         browser.visit("overview").await;
         browser.shows(".problems", "DISK_SLOW").await;
-        browser.shows(".remedy", &trivet::types::ProblemCode::DiskSlow.remedy().replace('`', "")).await;
+        browser.shows(".remedy", &trivet_base::types::ProblemCode::DiskSlow.remedy().replace('`', "")).await;
         browser.check("slow-disk-overview").await;
         browser.visit("slow").await;
         browser.shows("tbody tr", "put orders").await;

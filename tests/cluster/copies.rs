@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use tonic::Request;
-use trivet::client::{Client, Options, ReadFrom};
-use trivet::wire::proto::v1::{
+use trivet_client::{Client, Options, ReadFrom};
+use trivet_wire::proto::v1::{
     GetRequest, GetResponse, Header, ReadLevel, Role, ShardInfo, WriteResponse, read_level::Level,
 };
 
@@ -201,7 +201,7 @@ async fn a_session_token_makes_the_writes_of_another_client_visible_on_any_repli
             let answer = reader.table("t").get(key.clone()).await.expect("read");
             let found = answer.body.map(|found| found.value);
             assert_eq!(found.as_deref(), Some(text.as_bytes()), "round {round}: {:?}", answer.header);
-            copies += u32::from(answer.header.role != trivet::types::Role::Leader);
+            copies += u32::from(answer.header.role != trivet_base::types::Role::Leader);
         }
     }
     assert!(copies >= rounds(60) / 4, "only {copies} reads were answered by followers and learners");

@@ -1,6 +1,6 @@
 //! On every replica, a scan visits few entries, however many rows were deleted before it.
 
-use trivet::wire::proto::v1::{ScanRequest, scan_request};
+use trivet_wire::proto::v1::{ScanRequest, scan_request};
 
 use crate::harness::{Cluster, batch, delete, eventually, get_any, put, set};
 

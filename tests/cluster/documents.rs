@@ -2,10 +2,10 @@
 //! names with spaces. Bad documents are reported when a view is created, described and listed.
 
 use serde_json::json;
-use trivet::client::Client;
-use trivet::types::{ReadLevel, ScanBounds};
-use trivet::wire::proto::v1::scan_request::Bounds;
-use trivet::wire::proto::v1::{GetRequest, ScanRequest};
+use trivet_base::types::{ReadLevel, ScanBounds};
+use trivet_client::Client;
+use trivet_wire::proto::v1::scan_request::Bounds;
+use trivet_wire::proto::v1::{GetRequest, ScanRequest};
 
 use crate::harness::{Cluster, eventually};
 use crate::load::connect;

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
-use trivet::wire::admin::NewView;
+use trivet_wire::admin::NewView;
 
 use crate::harness::{Cluster, Finished, HEALTHY_WITHIN, Node, eventually, get, http, put, wait};
 use crate::load::{Load, connect};

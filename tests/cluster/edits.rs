@@ -5,9 +5,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::try_join_all;
 use serde_json::json;
-use trivet::client::{Client, Counter, Options, Refreshed, Table};
-use trivet::types::{FieldChange, FieldEdit, ReadLevel, Reason, ScanBounds, Test, Timestamp};
-use trivet::wire::proto::v1::GetRequest;
+use trivet_base::types::{FieldChange, FieldEdit, ReadLevel, Reason, ScanBounds, Test, Timestamp};
+use trivet_client::{Client, Counter, Options, Refreshed, Table};
+use trivet_wire::proto::v1::GetRequest;
 
 use crate::harness::{Cluster, Finished, client_options, get};
 use crate::load::connect;
@@ -144,7 +144,7 @@ async fn a_default_time_to_live_follows_its_table_and_spares_rows_that_had_none(
 
     run(&cluster, "table create docs --hash").ok();
     let view = r#"{"name":"v","kind":"rekeyed","sources":[{"table":"docs","partition_by":"user"}]}"#;
-    client.admin().create_view(trivet::wire::admin::NewView::of(view)).await.unwrap();
+    client.admin().create_view(trivet_wire::admin::NewView::of(view)).await.unwrap();
     ends(&cluster, "table alter v --ttl 1h", 1, "a view has no time to live");
     ends(&cluster, "table create queue.mails --hash --ttl 1h", 1, "holds jobs or leases");
     ends(&cluster, "rollback v --all --to 1 --dry-run", 7, "is a view");

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use trivet::limits::NEW_TIME_AFTER;
+use trivet_base::limits::NEW_TIME_AFTER;
 use trivet_storage::{Family, Options, Reader, Rocks, STORE};
 
 use crate::harness::{Cluster, Finished, HEALTHY_WITHIN, Node, Shim, command_line, eventually, finish, now_ms};

@@ -5,9 +5,11 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::try_join_all;
 use serde_json::{Value, json};
-use trivet::client::{Client, Options, Refreshed};
-use trivet::types::{Action, FieldTest, Lookup, Operation, ReadLevel, Reason, Row, ScanBounds, ScanRequest, Write};
-use trivet::wire::admin::NewView;
+use trivet_base::types::{
+    Action, FieldTest, Lookup, Operation, ReadLevel, Reason, Row, ScanBounds, ScanRequest, Write,
+};
+use trivet_client::{Client, Options, Refreshed};
+use trivet_wire::admin::NewView;
 
 use crate::harness::{Cluster, client_options, eventually};
 use crate::http::client::{JSON, ask, encoded};
@@ -376,7 +378,7 @@ async fn large_fetched_fields_shorten_pages_and_cursors_reveal_no_joined_key() {
         assert_eq!(ids, expected);
     }
 
-    let mut changes = view.changes(ScanBounds::All).after(trivet::types::Timestamp::ZERO).page(1).follow();
+    let mut changes = view.changes(ScanBounds::All).after(trivet_base::types::Timestamp::ZERO).page(1).follow();
     let mut whole_orders = 0;
     for _ in 0..200 {
         let page = changes.next_page().await.expect("a page").body;

@@ -10,8 +10,8 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
-use trivet::client::Table;
-use trivet::types::{Change, ScanBounds, Timestamp};
+use trivet_base::types::{Change, ScanBounds, Timestamp};
+use trivet_client::Table;
 
 use crate::harness::eventually;
 

@@ -1,7 +1,7 @@
 //! Every version of a key stays readable within the table's history window, and can be restored.
 
-use trivet::types::Timestamp;
-use trivet::wire::proto::v1::{
+use trivet_base::types::Timestamp;
+use trivet_wire::proto::v1::{
     CreateTableRequest, GetRequest, Partitioning, PutRequest, ReadLevel, RollbackRequest, read_level,
 };
 

@@ -1,10 +1,10 @@
 //! Transactions in two phases that all want the same keys wait for each other, and do not start again.
 
 use futures::StreamExt;
-use trivet::client::Client;
-use trivet::orders::{Amount, CheckedOut, Checkout, Item, NewOrder, Orders, Submission};
-use trivet::types::{Action, Transaction};
-use trivet::wire::proto::orders::v1::{self as grpc, orders_client::OrdersClient};
+use trivet_base::types::{Action, Transaction};
+use trivet_client::Client;
+use trivet_client::orders::{Amount, CheckedOut, Checkout, Item, NewOrder, Orders, Submission};
+use trivet_wire::proto::orders::v1::{self as grpc, orders_client::OrdersClient};
 
 use crate::harness::{Cluster, eventually};
 use crate::load::connect;

@@ -3,9 +3,9 @@
 
 use bytes::Bytes;
 use tonic::Code;
-use trivet::client::{Client, Options};
-use trivet::wire::proto::v1::kv_client::KvClient;
-use trivet::wire::proto::v1::{BatchGetRequest, HistoryRequest};
+use trivet_client::{Client, Options};
+use trivet_wire::proto::v1::kv_client::KvClient;
+use trivet_wire::proto::v1::{BatchGetRequest, HistoryRequest};
 
 use crate::harness::{Cluster, client_options, reason};
 

@@ -3,8 +3,8 @@
 use std::process::Stdio;
 
 use rustix::process::{Pid, Signal, kill_process};
-use trivet::wire::proto::queue::v1::leases_client::LeasesClient;
-use trivet::wire::proto::queue::v1::{AcquireRequest, ReleaseRequest, RenewLeaseRequest};
+use trivet_wire::proto::queue::v1::leases_client::LeasesClient;
+use trivet_wire::proto::queue::v1::{AcquireRequest, ReleaseRequest, RenewLeaseRequest};
 
 use crate::harness::{Cluster, HEALTHY_WITHIN, binary_path, eventually, refused, run, wait, with_long_deadline};
 

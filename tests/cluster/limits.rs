@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use futures::future::join_all;
-use trivet::types::{Action, Operation, Reason, Test, Write};
-use trivet::wire::proto::v1::compare_and_swap_request::Expected;
-use trivet::wire::proto::v1::{
+use trivet_base::types::{Action, Operation, Reason, Test, Write};
+use trivet_wire::proto::v1::compare_and_swap_request::Expected;
+use trivet_wire::proto::v1::{
     BatchGetRequest, CompareAndSwapRequest, IncrementAtLeastRequest, RollbackRequest, WriteRequest,
 };
 

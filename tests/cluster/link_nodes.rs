@@ -77,7 +77,7 @@ async fn logs(cluster: &Cluster, node: u64, words: &str) {
 async fn only_reporter_is(cluster: &Cluster, reporter: Option<u64>) {
     eventually("only the catalog's leader has the series", || async {
         if let Some(to_node) = reporter {
-            let request = trivet::wire::proto::v1::TransferLeaderRequest { shard: 0, to_node };
+            let request = trivet_wire::proto::v1::TransferLeaderRequest { shard: 0, to_node };
             cluster.cluster(to_node).transfer_leader(request).await.map_err(|status| status.to_string())?;
         }
         for id in cluster.ids() {

@@ -3,9 +3,9 @@
 use std::process::Command;
 
 use futures::future::join_all;
-use trivet::wire::proto::orders::v1::orders_client::OrdersClient;
-use trivet::wire::proto::orders::v1::{CreateOrderRequest, Item, ListUserOrdersRequest};
-use trivet::wire::proto::v1::ReadLevel;
+use trivet_wire::proto::orders::v1::orders_client::OrdersClient;
+use trivet_wire::proto::orders::v1::{CreateOrderRequest, Item, ListUserOrdersRequest};
+use trivet_wire::proto::v1::ReadLevel;
 
 use crate::harness::{Cluster, eventually, get_any, with_long_deadline};
 

@@ -15,8 +15,8 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use tokio::task::JoinHandle;
-use trivet::client::{Client, Table};
-use trivet::types::{Result, ScanBounds, Test};
+use trivet_base::types::{Result, ScanBounds, Test};
+use trivet_client::{Client, Table};
 
 use crate::follower::Follower;
 use crate::harness::{Cluster, client_options, count_reaches, eventually};

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use trivet::client::Table;
-use trivet::types::{Lookup, ReadLevel, Reason, ScanBounds, ScanRequest, Token, ViewRow};
-use trivet::wire::proto::v1::{FieldTest, LookupRequest, field_test};
+use trivet_base::types::{Lookup, ReadLevel, Reason, ScanBounds, ScanRequest, Token, ViewRow};
+use trivet_client::Table;
+use trivet_wire::proto::v1::{FieldTest, LookupRequest, field_test};
 
 use crate::harness::{Cluster, eventually, refused};
 use crate::load::connect;

@@ -4,7 +4,7 @@ mod reads;
 
 use futures::{StreamExt, stream};
 use serde_json::json;
-use trivet::wire::proto::v1::WriteRequest;
+use trivet_wire::proto::v1::WriteRequest;
 
 use crate::harness::{Cluster, batch, eventually, if_absent, set};
 use crate::load::connect;

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use serde_json::{Value, json};
-use trivet::client::Client;
-use trivet::orders::schema::{INDEX_BY_STATUS, INDEX_BY_TIME, SetUp};
-use trivet::orders::{
+use trivet_base::types::{ReadLevel, Reason};
+use trivet_client::Client;
+use trivet_client::orders::schema::{INDEX_BY_STATUS, INDEX_BY_TIME, SetUp};
+use trivet_client::orders::{
     ArchiveParams, EraseParams, Found, ListParams, OrderPage, Orders, PageParams, Selection, Status, Update,
 };
-use trivet::types::{ReadLevel, Reason};
 
 use crate::harness::{Cluster, client_options, eventually};
 

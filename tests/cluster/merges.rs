@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use trivet::wire::proto::v1::ShardInfo;
+use trivet_wire::proto::v1::ShardInfo;
 
 use crate::harness::{Cluster, rounds};
 use crate::load::{Load, connect};

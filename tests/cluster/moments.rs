@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use trivet::types::{ReadLevel, Reason, ScanBounds, Timestamp};
-use trivet::wire::proto::v1::{ChangesRequest, SnapshotRequest, TransferLeaderRequest};
+use trivet_base::types::{ReadLevel, Reason, ScanBounds, Timestamp};
+use trivet_wire::proto::v1::{ChangesRequest, SnapshotRequest, TransferLeaderRequest};
 
 use crate::harness::{Cluster, Shim, eventually, get, now_ms, put, refused};
 use crate::load::connect;

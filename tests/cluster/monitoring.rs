@@ -10,9 +10,9 @@ use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 use serde_json::Value;
 use tokio::net::{TcpListener, TcpSocket};
-use trivet::client::{Client, Options};
-use trivet::runtime::Clock;
-use trivet::types::{ProblemCode, TraceParent};
+use trivet_base::runtime::Clock;
+use trivet_base::types::{ProblemCode, TraceParent};
+use trivet_client::{Client, Options};
 
 use crate::harness::{Cluster, Shim, batch, client_options, delete, eventually, get, put, set};
 use crate::load::connect;

@@ -11,17 +11,17 @@ use tokio_stream::wrappers::TcpListenerStream;
 use tonic::codegen::BoxStream;
 use tonic::transport::{Channel, Server};
 use tonic::{Request, Response, Status, Streaming};
-use trivet::client::Client;
-use trivet::types::Reason;
-use trivet::wire::proto::v1::cluster_client::ClusterClient;
-use trivet::wire::proto::v1::cluster_server::{self, ClusterServer};
-use trivet::wire::proto::v1::kv_client::KvClient;
-use trivet::wire::proto::v1::kv_server::{self, KvServer};
-use trivet::wire::proto::v1::table_client::TableClient;
-use trivet::wire::proto::v1::table_server::{self, TableServer};
-use trivet::wire::proto::v1::{
-    ChangesResponse, DropTableRequest, PipelineRequest, PipelineResponse, RequestId, ScanResponse, TableInfo,
-    TopologyRequest, TopologyResponse, TruncateTableRequest,
+use trivet_base::types::Reason;
+use trivet_client::Client;
+use trivet_wire::proto::v1::cluster_client::ClusterClient;
+use trivet_wire::proto::v1::cluster_server::{self, ClusterServer};
+use trivet_wire::proto::v1::kv_client::KvClient;
+use trivet_wire::proto::v1::kv_server::{self, KvServer};
+use trivet_wire::proto::v1::table_client::TableClient;
+use trivet_wire::proto::v1::table_server::{self, TableServer};
+use trivet_wire::proto::v1::{
+    DropTableRequest, PipelineRequest, PipelineResponse, RequestId, TableInfo, TopologyRequest, TopologyResponse,
+    TruncateTableRequest,
 };
 
 use crate::harness::{
@@ -203,15 +203,11 @@ impl cluster_server::Cluster for LossyProxy {
 
 #[tonic::async_trait]
 impl kv_server::Kv for LossyProxy {
-    type ScanStream = BoxStream<ScanResponse>;
-    type ChangesStream = BoxStream<ChangesResponse>;
-    type PipelineStream = BoxStream<PipelineResponse>;
-
     /// A client uses only connections on which it can open this stream.
     async fn pipeline(
         &self,
         calls: Request<Streaming<PipelineRequest>>,
-    ) -> Result<Response<Self::PipelineStream>, Status> {
+    ) -> Result<Response<BoxStream<PipelineResponse>>, Status> {
         let calls = calls.into_inner().map_while(Result::ok);
         let answers = KvClient::new(self.node.clone()).pipeline(calls).await?.into_inner();
         Ok(Response::new(Box::pin(answers)))

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use tokio::time::sleep;
-use trivet::client::{Client, Options};
-use trivet::types::{Error, ReadLevel};
+use trivet_base::types::{Error, ReadLevel};
+use trivet_client::{Client, Options};
 
 use crate::harness::{Cluster, DEADLINE, client_options, eventually};
 

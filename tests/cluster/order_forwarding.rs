@@ -1,9 +1,9 @@
 //! A node forwards each change of an order once to the order's leader, and serves it itself if that one fails.
 
 use tonic::{Request, Status};
-use trivet::keyspace::slot;
-use trivet::wire::proto::orders::v1::orders_client::OrdersClient;
-use trivet::wire::proto::orders::v1::{CreateOrderRequest, OrderStatus, TransitionRequest, UpdateOrderRequest};
+use trivet_base::keyspace::slot;
+use trivet_wire::proto::orders::v1::orders_client::OrdersClient;
+use trivet_wire::proto::orders::v1::{CreateOrderRequest, OrderStatus, TransitionRequest, UpdateOrderRequest};
 
 use crate::harness::{Cluster, DEADLINE, refused, with_long_deadline};
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use futures::StreamExt;
-use trivet::orders::{Amount, CheckedOut, Checkout, Item, NewOrder, Orders, Submission};
-use trivet::types::{Action, Transaction};
+use trivet_base::types::{Action, Transaction};
+use trivet_client::orders::{Amount, CheckedOut, Checkout, Item, NewOrder, Orders, Submission};
 
 use crate::harness::{Cluster, eventually};
 use crate::load::connect;

@@ -2,12 +2,12 @@
 //! gRPC through any node.
 
 use tonic::transport::Channel;
-use trivet::wire::proto::orders::v1::orders_client::OrdersClient;
-use trivet::wire::proto::orders::v1::{
+use trivet_wire::proto::orders::v1::orders_client::OrdersClient;
+use trivet_wire::proto::orders::v1::{
     CreateOrderRequest, GetOrderRequest, GetProductRequest, ListUserOrdersRequest, ListUserOrdersResponse, OrderStatus,
     TransitionRequest, UserStatsRequest,
 };
-use trivet::wire::proto::v1::{ReadLevel, read_level::Level};
+use trivet_wire::proto::v1::{ReadLevel, read_level::Level};
 
 use crate::harness::{Cluster, eventually, put, refused, rounds};
 

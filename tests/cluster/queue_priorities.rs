@@ -6,11 +6,11 @@ use std::time::Duration;
 use futures::future::try_join_all;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
-use trivet::client::Client;
-use trivet::queue::{Due, Job, LEASE_MIN, NewJob, Queue, Reschedule, State, TAKE_MAX, Take};
-use trivet::runtime::Clock;
-use trivet::types::{Action, Operation, Reason, ScanBounds, Transaction};
-use trivet::wire::proto::queue::v1::{self, queue_client::QueueClient, reschedule_request};
+use trivet_base::runtime::Clock;
+use trivet_base::types::{Action, Operation, Reason, ScanBounds, Transaction};
+use trivet_client::Client;
+use trivet_client::queue::{Due, Job, LEASE_MIN, NewJob, Queue, Reschedule, State, TAKE_MAX, Take};
+use trivet_wire::proto::queue::v1::{self, queue_client::QueueClient, reschedule_request};
 
 use crate::harness::{Cluster, client_options, eventually, now_ms, refused, rounds};
 use crate::queues::{HOUR, start};

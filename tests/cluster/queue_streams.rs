@@ -8,9 +8,9 @@ use futures::channel::mpsc::{UnboundedSender, unbounded};
 use futures::future::try_join_all;
 use tonic::transport::Endpoint;
 use tonic::{Request, Status, Streaming};
-use trivet::queue::{NewJob, Queue, Receipt};
-use trivet::wire::admin::RulesChange;
-use trivet::wire::proto::queue::v1::{self, ReceiveRequest, ReceiveResponse, queue_client::QueueClient};
+use trivet_client::queue::{NewJob, Queue, Receipt};
+use trivet_wire::admin::RulesChange;
+use trivet_wire::proto::queue::v1::{self, ReceiveRequest, ReceiveResponse, queue_client::QueueClient};
 
 use crate::harness::{Cluster, HEALTHY_WITHIN, command_line, eventually, reason, refused, wait};
 use crate::queues::start;

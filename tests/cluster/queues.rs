@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use futures::future::try_join_all;
-use trivet::client::Client;
-use trivet::queue::{BODY_BYTES_MAX, Job, LEASE_MIN, NewJob, Queue, Receipt, State, TAKE_MAX, Take, Work};
-use trivet::runtime::Clock;
-use trivet::types::{Reason, Result, ScanBounds};
-use trivet::wire::proto::queue::v1::{self, queue_client::QueueClient};
+use trivet_base::runtime::Clock;
+use trivet_base::types::{Reason, Result, ScanBounds};
+use trivet_client::Client;
+use trivet_client::queue::{BODY_BYTES_MAX, Job, LEASE_MIN, NewJob, Queue, Receipt, State, TAKE_MAX, Take, Work};
+use trivet_wire::proto::queue::v1::{self, queue_client::QueueClient};
 
 use crate::harness::{Cluster, HEALTHY_WITHIN, client_options, eventually, finish, now_ms, refused, wait};
 

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use futures::future::join_all;
-use trivet::client::Client;
-use trivet::types::{Action, Check, Reason, Transaction};
-use trivet::wire::proto::v1::{self, rule_client::RuleClient};
+use trivet_base::types::{Action, Check, Reason, Transaction};
+use trivet_client::Client;
+use trivet_wire::proto::v1::{self, rule_client::RuleClient};
 
 use crate::harness::{Cluster, eventually, get, now_ms, put, reason, refused};
 use crate::rules::{apply, client, of_user};

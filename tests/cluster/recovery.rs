@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use trivet::wire::proto::v1::ShardInfo;
+use trivet_wire::proto::v1::ShardInfo;
 
 use crate::harness::{Cluster, Finished, binary, eventually, finish, get, put};
 use crate::load::connect;

@@ -1,12 +1,12 @@
 //! Orders, queues and leases refuse what a direct call would refuse, and a refusal leaves nothing behind.
 
 use tonic::transport::Endpoint;
-use trivet::client::Client;
-use trivet::queue::{NewJob, table_of_queue};
-use trivet::types::{Action, Failed, Reason, RequestId, Test, Transaction};
-use trivet::wire::proto::orders::v1::{CreateOrderRequest, orders_client::OrdersClient};
-use trivet::wire::proto::queue::v1::{self as queue, leases_client::LeasesClient, queue_client::QueueClient};
-use trivet::wire::proto::v1::{TableCondition, TableOperation, TransactRequest};
+use trivet_base::types::{Action, Failed, Reason, RequestId, Test, Transaction};
+use trivet_client::Client;
+use trivet_client::queue::{NewJob, table_of_queue};
+use trivet_wire::proto::orders::v1::{CreateOrderRequest, orders_client::OrdersClient};
+use trivet_wire::proto::queue::v1::{self as queue, leases_client::LeasesClient, queue_client::QueueClient};
+use trivet_wire::proto::v1::{TableCondition, TableOperation, TransactRequest};
 
 use crate::harness::{Cluster, fresh_id, if_absent, now_ms, reason, refused, set};
 use crate::rules::{apply, client, of_user};

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use trivet::wire::proto::v1::{CreateTableRequest, Partitioning, StatusRequest};
+use trivet_wire::proto::v1::{CreateTableRequest, Partitioning, StatusRequest};
 
 use crate::harness::{Cluster, batch, delete, eventually, get_any, put, rounds, set};
 use crate::load::Load;

@@ -1,6 +1,6 @@
 //! A request id has one effect and one result, whichever node gets the repeat and whatever happened in between.
 
-use trivet::wire::proto::v1::{RequestId, WriteResponse};
+use trivet_wire::proto::v1::{RequestId, WriteResponse};
 
 use crate::harness::{Cluster, eventually, fresh_id, get, increment, now_ms, refused};
 

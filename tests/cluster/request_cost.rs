@@ -3,10 +3,10 @@
 use bytes::Bytes;
 use futures::StreamExt;
 use tonic::Request;
-use trivet::types::{Limits, Reason};
-use trivet::wire::admin::NewView;
-use trivet::wire::error_of_status;
-use trivet::wire::proto::v1::{BatchGetRequest, Call, PipelineRequest, answer, call};
+use trivet_base::types::{Limits, Reason};
+use trivet_wire::admin::NewView;
+use trivet_wire::error_of_status;
+use trivet_wire::proto::v1::{BatchGetRequest, Call, PipelineRequest, answer, call};
 
 use crate::harness::{Cluster, get, put, refused};
 use crate::load::connect;

@@ -4,12 +4,12 @@ use std::time::{Duration, Instant};
 
 use tonic::metadata::MetadataMap;
 use tonic::{Request, Status};
-use trivet::client::Client;
-use trivet::types::{ReadLevel, Reason};
-use trivet::wire::admin::RulesChange;
-use trivet::wire::proto::orders::v1::ListUserOrdersRequest;
-use trivet::wire::proto::orders::v1::orders_client::OrdersClient;
-use trivet::wire::proto::v1::{self, read_level};
+use trivet_base::types::{ReadLevel, Reason};
+use trivet_client::Client;
+use trivet_wire::admin::RulesChange;
+use trivet_wire::proto::orders::v1::ListUserOrdersRequest;
+use trivet_wire::proto::orders::v1::orders_client::OrdersClient;
+use trivet_wire::proto::v1::{self, read_level};
 
 use crate::harness::{Cluster, HEALTHY_WITHIN, client_options, eventually, get, get_any, reason, refused};
 use crate::security::Secured;

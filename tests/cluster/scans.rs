@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use tokio_stream::StreamExt;
-use trivet::wire::proto::v1::{CreateTableRequest, Partitioning, ScanRange, ScanRequest, scan_request};
+use trivet_wire::proto::v1::{CreateTableRequest, Partitioning, ScanRange, ScanRequest, scan_request};
 
 use crate::harness::{Cluster, put, refused};
 

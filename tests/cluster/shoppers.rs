@@ -6,9 +6,9 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use serde_json::json;
 use tokio::task::JoinHandle;
-use trivet::client::Client;
-use trivet::orders::{Amount, ListParams, NewOrder, Orders, Status, Submission, Update};
-use trivet::types::{ReadLevel, Result};
+use trivet_base::types::{ReadLevel, Result};
+use trivet_client::Client;
+use trivet_client::orders::{Amount, ListParams, NewOrder, Orders, Status, Submission, Update};
 
 use crate::harness::{Cluster, eventually, now_ms};
 use crate::load::connect;
@@ -165,7 +165,7 @@ async fn call(client: Client, caller: usize, completed: Arc<AtomicU64>, stopping
         for number in 0..ORDERS_OF_USER {
             // The lists before this foreign order need no notice, and those after it may see the notice's removal.
             let id = if number == ORDERS_OF_USER / 2 {
-                let id = format!("imported-{:x}", trivet::runtime::random_u64());
+                let id = format!("imported-{:x}", trivet_base::runtime::random_u64());
                 shopper.store(&id).await?;
                 shopper.check_totals().await?;
                 id

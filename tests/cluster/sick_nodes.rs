@@ -7,7 +7,7 @@ use std::process::Command;
 use std::time::Duration;
 
 use rustix::fs::{CWD, FileType, Mode, OFlags, mknodat};
-use trivet::wire::proto::v1::TransferLeaderRequest;
+use trivet_wire::proto::v1::TransferLeaderRequest;
 
 use crate::harness::{Cluster, Shim, eventually, get, http, put, root};
 

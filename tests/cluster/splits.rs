@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use trivet::wire::proto::v1::{CreateTableRequest, Partitioning, ScanRequest};
+use trivet_wire::proto::v1::{CreateTableRequest, Partitioning, ScanRequest};
 
 use crate::harness::{Cluster, put, rounds};
 use crate::load::{Load, connect};

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
-use trivet::client::{Caching, Client};
-use trivet::types::{Action, ProblemCode, Reason, Test, Transaction};
+use trivet_base::types::{Action, ProblemCode, Reason, Test, Transaction};
+use trivet_client::{Caching, Client};
 
 use crate::harness::{Cluster, Finished, HEALTHY_WITHIN, eventually, rounds};
 use crate::monitoring::reported;
@@ -97,7 +97,7 @@ async fn a_quota_follows_writes_renames_splits_and_crashes() {
             2 => cluster.crash(random.random_range(1..=3)),
             4 => {
                 let shard = client.admin().table(name).await.expect("described").shards[0].id;
-                let point = trivet::wire::admin::SplitPoint::Middle;
+                let point = trivet_wire::admin::SplitPoint::Middle;
                 client.admin().within(HEALTHY_WITHIN).split_shard(shard, point, false).await.expect("split");
                 let key = keys.pop_first().unwrap_or_default();
                 client.table(&**name).within(HEALTHY_WITHIN).delete(key.to_string()).await.expect("deleted");

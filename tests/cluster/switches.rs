@@ -7,7 +7,7 @@ use futures::future::join_all;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tonic::Request;
-use trivet::wire::proto::v1::{self, rule_client::RuleClient};
+use trivet_wire::proto::v1::{self, rule_client::RuleClient};
 
 use crate::harness::{Cluster, eventually, fresh_id, get, increment, put, refused};
 use crate::rules::{apply, client};

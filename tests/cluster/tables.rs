@@ -3,7 +3,7 @@
 use std::cell::Cell;
 
 use serde_json::Value;
-use trivet::wire::proto::v1::{CreateTableRequest, DropTableRequest, ListTablesRequest, Partitioning, StatusRequest};
+use trivet_wire::proto::v1::{CreateTableRequest, DropTableRequest, ListTablesRequest, Partitioning, StatusRequest};
 
 use crate::harness::{Cluster, eventually, get, put, refused};
 

@@ -10,14 +10,14 @@ use std::time::{Duration, Instant};
 
 use futures::future::join_all;
 use tokio::task::JoinHandle;
-use trivet::client::Client;
-use trivet::queue::{NewJob, Take};
-use trivet::types::{
+use trivet_base::types::{
     Action, Error, Failed, FieldChange, FieldEdit, ReadLevel, Reason, RequestId, Test, Timestamp, Transaction,
     Versioned,
 };
-use trivet::wire::proto::queue::v1::{self as queue, queue_client::QueueClient};
-use trivet::wire::proto::v1;
+use trivet_client::Client;
+use trivet_client::queue::{NewJob, Take};
+use trivet_wire::proto::queue::v1::{self as queue, queue_client::QueueClient};
+use trivet_wire::proto::v1;
 
 use crate::harness::{Cluster, Finished, HEALTHY_WITHIN, eventually, fresh_id, if_absent, now_ms, set};
 use crate::load::connect;
@@ -188,7 +188,7 @@ async fn a_job_is_put_once_although_the_floor_has_moved(client: &Client, other: 
     assert!(client.commit_with_jobs(counting.clone(), &job("1")).await.expect("an outcome").body.applied);
     assert_eq!(take_one().await, ["{lane}1"]);
     let table = client.table(format!("queue.mails-{other}"));
-    let floors = table.count(trivet::types::ScanBounds::Prefix("floor/".into())).await.expect("a count");
+    let floors = table.count(trivet_base::types::ScanBounds::Prefix("floor/".into())).await.expect("a count");
     assert!(floors > 0, "the floor has not moved");
 
     let repeated = Transaction { request: own_id(2), ..counting.clone() };

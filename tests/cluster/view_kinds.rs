@@ -4,7 +4,7 @@
 use std::process::Command;
 
 use serde_json::json;
-use trivet::types::ScanBounds;
+use trivet_base::types::ScanBounds;
 
 use crate::harness::{Cluster, binary_path, finish, root};
 use crate::load::connect;

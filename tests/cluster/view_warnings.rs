@@ -1,7 +1,7 @@
 //! The node's answers contain the warnings about a view, so that every client gets them.
 
-use trivet::wire::admin::{NewView, ViewDetails};
-use trivet::wire::proto::v1::ViewInfo;
+use trivet_wire::admin::{NewView, ViewDetails};
+use trivet_wire::proto::v1::ViewInfo;
 
 use crate::harness::{Cluster, eventually};
 use crate::load::connect;

@@ -12,11 +12,11 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 use tokio::task::JoinHandle;
-use trivet::client::{Client, Table};
-use trivet::keyspace::version;
-use trivet::storage::{Batch, Engine, Family, Options, Rocks, mvcc};
-use trivet::types::{Action, Operation, ReadLevel, Reason, ScanBounds, Timestamp, Token, Write};
-use trivet::wire::proto::v1::DropTableRequest;
+use trivet_base::keyspace::version;
+use trivet_base::types::{Action, Operation, ReadLevel, Reason, ScanBounds, Timestamp, Token, Write};
+use trivet_client::{Client, Table};
+use trivet_storage::{Batch, Engine, Family, Options, Rocks, mvcc};
+use trivet_wire::proto::v1::DropTableRequest;
 
 use crate::harness::{Cluster, HEALTHY_WITHIN, count_reaches, eventually, put, refused, rounds};
 use crate::load::connect;
@@ -342,7 +342,7 @@ fn harm(
     key: &str,
     value: Option<&str>,
     timestamp: Timestamp,
-    layout: &trivet::keyspace::Layout,
+    layout: &trivet_base::keyspace::Layout,
 ) {
     let directory = cluster.node(id).directory.join("store");
     let store = Rocks::open(&Options::new(&directory)).expect("a stopped node's storage opens");
@@ -364,8 +364,8 @@ async fn damage_rows(cluster: &mut Cluster, client: &Client, settings: &[&str]) 
     let table = client.table("orders_by_user");
     let rows = eventually("the view can be read", || table.scan(ScanBounds::All).collect()).await;
     let details = client.admin().table("orders_by_user").await.expect("described");
-    let by_user = trivet::keyspace::Layout::of(&details.table);
-    let stats = trivet::keyspace::Layout::of(&client.admin().table("user_stats").await.expect("described").table);
+    let by_user = trivet_base::keyspace::Layout::of(&details.table);
+    let stats = trivet_base::keyspace::Layout::of(&client.admin().table("user_stats").await.expect("described").table);
     let table = client.table("user_stats");
     let stat = eventually("the view can be read", || table.get("{5}")).await.body.expect("a row");
     let text = |bytes: &[u8]| String::from_utf8(bytes.to_vec()).expect("a text");
@@ -543,7 +543,7 @@ async fn a_new_definition_of_a_view_replaces_the_old_one_atomically() {
     let views = client.admin().views().await.expect("listed");
     let names: Vec<&str> = views.iter().map(|view| view.table.table.name.as_str()).collect();
     assert_eq!(names, ["orders_by_user"]);
-    assert_eq!((views[0].state, views[0].table.shards.len()), (trivet::wire::admin::ViewState::Ready, 2));
+    assert_eq!((views[0].state, views[0].table.shards.len()), (trivet_wire::admin::ViewState::Ready, 2));
     let verified = cluster.trivet(&["view", "verify", "orders_by_user"]);
     assert_eq!(verified.code, 0, "{}", verified.said());
 
@@ -574,7 +574,7 @@ async fn a_new_definition_of_a_view_replaces_the_old_one_atomically() {
     // A replacement with another definition also keeps the history window and the replication, unless the request
     // changes them.
     let request =
-        trivet::wire::admin::NewView { replace: true, dry_run: true, ..trivet::wire::admin::NewView::of(&next) };
+        trivet_wire::admin::NewView { replace: true, dry_run: true, ..trivet_wire::admin::NewView::of(&next) };
     let would = client.admin().create_view(request).await.expect("possible").table.table;
     assert_eq!((would.history_ms, would.replication), (before.history_ms, before.replication));
     let said = cluster.trivet(&["view", "rebuild", "orders"]);
@@ -602,9 +602,9 @@ const TRIMMED_WITHIN: Duration = Duration::from_secs(120);
 #[ignore = "slice cluster"]
 async fn a_view_is_rebuilt_if_changes_that_it_still_needs_are_no_longer_stored() {
     let mut cluster = Cluster::of(3).await;
-    let request = trivet::wire::proto::v1::CreateTableRequest {
+    let request = trivet_wire::proto::v1::CreateTableRequest {
         name: "orders".into(),
-        partitioning: trivet::wire::proto::v1::Partitioning::Hash.into(),
+        partitioning: trivet_wire::proto::v1::Partitioning::Hash.into(),
         shards: 4,
         history_ms: Some(1_000),
         ..Default::default()

@@ -1,9 +1,9 @@
 //! Views of the rows that links write: their times in texts, and several rows that belong to one merged document.
 
 use serde_json::{Value, json};
-use trivet::client::Client;
-use trivet::types::Lookup;
-use trivet::wire::admin::NewView;
+use trivet_base::types::Lookup;
+use trivet_client::Client;
+use trivet_wire::admin::NewView;
 
 use crate::harness::{Cluster, Finished, eventually};
 use crate::load::connect;

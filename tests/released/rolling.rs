@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use serde_json::{Value, json};
-use trivet::wire::proto::v1::{ShardInfo, TransferLeaderRequest};
+use trivet_wire::proto::v1::{ShardInfo, TransferLeaderRequest};
 
 use crate::binary::{attempt, previous_binary, say};
 use crate::harness::{Cluster, binary_path, eventually};

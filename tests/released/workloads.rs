@@ -7,9 +7,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use serde_json::Value;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
-use trivet::client::Client;
-use trivet::orders::{Amount, Move, NewOrder, Orders, Status, Submission, TransitionParams};
-use trivet::types::{ReadLevel, Result};
+use trivet_base::types::{ReadLevel, Result};
+use trivet_client::Client;
+use trivet_client::orders::{Amount, Move, NewOrder, Orders, Status, Submission, TransitionParams};
 
 use crate::binary::attempt;
 use crate::harness::Cluster;

@@ -6,16 +6,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use trivet::control::Control;
-use trivet::membership::Bootstrap;
-use trivet::node::{Node, NodeOptions};
-use trivet::placement::sizing::Sizes;
-use trivet::runtime::simulation::Scope;
-use trivet::runtime::{Clock, sleep, timeout};
-use trivet::service::{EntryPoint, services};
-use trivet::storage::{LogWriter, Memory};
-use trivet::types::{Limits, NodeId, ShardId};
-use trivet::views::ScrubOptions;
+use trivet_base::runtime::simulation::Scope;
+use trivet_base::runtime::{Clock, sleep, timeout};
+use trivet_base::types::{Limits, NodeId, ShardId};
+use trivet_control::Control;
+use trivet_control::placement::sizing::Sizes;
+use trivet_node::membership::Bootstrap;
+use trivet_node::views::ScrubOptions;
+use trivet_node::{Node, NodeOptions};
+use trivet_server::service::{EntryPoint, services};
+use trivet_storage::{LogWriter, Memory};
 
 use super::entropy::Random;
 use super::invariants;

@@ -7,9 +7,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
-use trivet::runtime::{Task, sleep};
-use trivet::types::{ReadLevel, Reason};
-use trivet::wire::admin::NewTable;
+use trivet_base::runtime::{Task, sleep};
+use trivet_base::types::{ReadLevel, Reason};
+use trivet_wire::admin::NewTable;
 
 use super::entropy::Random;
 use super::run::{Clients, Report};

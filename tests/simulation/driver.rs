@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use trivet::runtime::planted::{self, Bug};
+use trivet_base::runtime::planted::{self, Bug};
 
 use super::run;
 use super::scenario::Scenario;

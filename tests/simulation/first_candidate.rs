@@ -2,8 +2,8 @@
 //!
 //! At that moment the other replicas have voted, but only the candidate knows the members of the group.
 
-use trivet::raft::Status;
-use trivet::types::ShardId;
+use trivet_base::types::ShardId;
+use trivet_raft::Status;
 
 use super::cluster::{Cluster, Member};
 

@@ -7,11 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet::client::{Client, Options};
-use trivet::runtime::simulation::Scope;
-use trivet::runtime::{Task, sleep, spawn};
-use trivet::types::{Class, Reason, ScanBounds};
-use trivet::wire::admin::NewTable;
+use trivet_base::runtime::simulation::Scope;
+use trivet_base::runtime::{Task, sleep, spawn};
+use trivet_base::types::{Class, Reason, ScanBounds};
+use trivet_client::{Client, Options};
+use trivet_wire::admin::NewTable;
 
 use super::entropy::Random;
 use super::network::Network;

@@ -15,12 +15,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet::client::{Client, Connection};
-use trivet::runtime::{Clock, sleep, timeout};
-use trivet::types::{
+use trivet_base::runtime::{Clock, sleep, timeout};
+use trivet_base::types::{
     Answer, Change, ChangesPage, ChangesRequest, Error, Kind, Reason, Request, Response, Result, ScanBounds, Timestamp,
     Versioned,
 };
+use trivet_client::{Client, Connection};
 
 use super::entropy::Random;
 use super::oracle::{Found, MadeAt, Versions};

@@ -14,11 +14,11 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use prost::Message;
-use trivet::keyspace::{Layout, side};
-use trivet::shard::{Record, Shard, State};
-use trivet::storage::{Engine, Family, Lookup, Memory, Reader, Tier, log_keys, mvcc};
-use trivet::types::{Epoch, Partitioning, ShardId, TableId, Timestamp};
-use trivet::wire::proto::internal as proto;
+use trivet_base::keyspace::{Layout, side};
+use trivet_base::types::{Epoch, Partitioning, ShardId, TableId, Timestamp};
+use trivet_shard::{Record, Shard, State};
+use trivet_storage::{Engine, Family, Lookup, Memory, Reader, Tier, log_keys, mvcc};
+use trivet_wire::proto::internal as proto;
 
 use super::cluster::{Cluster, Member};
 use super::network::Host;

@@ -51,7 +51,7 @@ mod zones;
 
 use driver::Batch;
 use scenario::Scenario;
-use trivet::runtime::planted::Bug;
+use trivet_base::runtime::planted::Bug;
 
 /// Seeds that run by default.
 const SEEDS: std::ops::Range<u64> = 0..200;

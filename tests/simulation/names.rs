@@ -12,13 +12,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use trivet::client::{Admin, Client, Connection};
-use trivet::runtime::{Clock, Task, sleep, timeout};
-use trivet::types::{
+use trivet_base::runtime::{Clock, Task, sleep, timeout};
+use trivet_base::types::{
     Action, Operation, Read, ReadLevel, Reason, Request, RequestId, Response, Result as Answered, ScanRequest, ShardId,
     Timestamp, Transaction, Write,
 };
-use trivet::wire::admin::{NewTable, NewView, TableChange};
+use trivet_client::{Admin, Client, Connection};
+use trivet_wire::admin::{NewTable, NewView, TableChange};
 
 use super::cluster::{Cluster, Member};
 use super::entropy::Random;

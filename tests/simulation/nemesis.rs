@@ -3,13 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use trivet::catalog::{Directory, NodeState, TableEntry};
-use trivet::node::Node;
-use trivet::raft::GroupRole;
-use trivet::runtime::simulation::DiskPace;
-use trivet::runtime::{Instant, sleep};
-use trivet::types::{NodeId, ShardId, Slot};
-use trivet::wire::admin::{NewTable, SplitPoint};
+use trivet_base::catalog::{Directory, NodeState, TableEntry};
+use trivet_base::runtime::simulation::DiskPace;
+use trivet_base::runtime::{Instant, sleep};
+use trivet_base::types::{NodeId, ShardId, Slot};
+use trivet_node::Node;
+use trivet_raft::GroupRole;
+use trivet_wire::admin::{NewTable, SplitPoint};
 
 use super::cluster::{Cluster, Member};
 use super::entropy::Random;

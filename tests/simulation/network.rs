@@ -22,9 +22,9 @@ use tonic::body::Body;
 use tonic::codegen::{Bytes, Service, StdError, http};
 use tonic::service::Routes;
 use tower::util::BoxCloneSyncService;
-use trivet::runtime::simulation::Scope;
-use trivet::runtime::{sleep, sleep_until, spawn, timeout};
-use trivet::wire::channel::{Simulated, dial_with};
+use trivet_base::runtime::simulation::Scope;
+use trivet_base::runtime::{sleep, sleep_until, spawn, timeout};
+use trivet_wire::channel::{Simulated, dial_with};
 
 use super::entropy::Random;
 

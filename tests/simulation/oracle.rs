@@ -17,7 +17,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use trivet::types::{Action, Outcome, ReadLevel, Test, Timestamp, Versioned};
+use trivet_base::types::{Action, Outcome, ReadLevel, Test, Timestamp, Versioned};
 
 use super::follow;
 use super::plan::Plan;
@@ -187,7 +187,7 @@ impl Replay<'_> {
     fn model(&self, timestamp: Timestamp, writing: &Writing) -> (Outcome, BTreeMap<Bytes, Found>) {
         let now_ms = timestamp.millis();
         let refused = |condition, current| {
-            let observed = Some(trivet::types::Observed { condition, current });
+            let observed = Some(trivet_base::types::Observed { condition, current });
             (Outcome { applied: false, timestamp, integers: Vec::new(), observed }, BTreeMap::new())
         };
         for (at, condition) in (0u32..).zip(&writing.write.conditions) {
@@ -203,7 +203,7 @@ impl Replay<'_> {
             if !holds {
                 let expires_ms = self.state.get(&condition.key).and_then(|(_, found)| found.expires_ms);
                 let current =
-                    current.map(|(timestamp, value)| trivet::types::Versioned { timestamp, value, expires_ms });
+                    current.map(|(timestamp, value)| trivet_base::types::Versioned { timestamp, value, expires_ms });
                 return refused(at, current);
             }
         }

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use trivet::raft::{LogBounds, Timers};
-use trivet::runtime::simulation::DiskPace;
+use trivet_base::runtime::simulation::DiskPace;
+use trivet_raft::{LogBounds, Timers};
 
 use super::cuts::CutPlan;
 use super::entropy::Random;

@@ -1,7 +1,7 @@
 //! The simulation finds each planted fault in the fault's [`Scenario`], and the seed that finds it passes in the same
 //! scenario without the fault.
 
-use trivet::runtime::planted::Bug;
+use trivet_base::runtime::planted::Bug;
 
 use super::driver::{self, Batch};
 use super::scenario::Scenario;

@@ -10,11 +10,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use trivet::client::Client;
-use trivet::queue::{Job, NewJob, Queue, Receipt, State, Take};
-use trivet::runtime::simulation::Scope;
-use trivet::runtime::{Task, sleep, spawn, timeout};
-use trivet::types::Reason;
+use trivet_base::runtime::simulation::Scope;
+use trivet_base::runtime::{Task, sleep, spawn, timeout};
+use trivet_base::types::Reason;
+use trivet_client::Client;
+use trivet_client::queue::{Job, NewJob, Queue, Receipt, State, Take};
 
 use super::entropy::Random;
 use super::network::Network;

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use trivet::runtime::{sleep, timeout};
+use trivet_base::runtime::{sleep, timeout};
 
 use super::cluster::Cluster;
 use super::run::Report;

@@ -8,10 +8,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use trivet::client::Client;
-use trivet::runtime::{Task, sleep, timeout};
-use trivet::types::{ReadLevel, Reason};
-use trivet::wire::admin::{RuleSwitch, RulesChange};
+use trivet_base::runtime::{Task, sleep, timeout};
+use trivet_base::types::{ReadLevel, Reason};
+use trivet_client::Client;
+use trivet_wire::admin::{RuleSwitch, RulesChange};
 
 use super::entropy::Random;
 use super::run::{Clients, Report};
@@ -121,7 +121,7 @@ impl Ruling {
             created
         });
         let follow = |(at, (scope, client)): (usize, &(_, Client))| {
-            let scope: &trivet::runtime::simulation::Scope = scope;
+            let scope: &trivet_base::runtime::simulation::Scope = scope;
             let (client, stop) = (client.clone(), stop.clone());
             scope.spawn(async move {
                 let mut before = 0;

@@ -8,11 +8,11 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use trivet::client::{Client, Connection, Options};
-use trivet::runtime::simulation::{self, Scope, Settings};
-use trivet::runtime::{Clock, Instant, sleep, timeout};
-use trivet::types::{Kind, Reason, Result as Answered, ShardId, Timestamp};
-use trivet::wire::admin::NewTable;
+use trivet_base::runtime::simulation::{self, Scope, Settings};
+use trivet_base::runtime::{Clock, Instant, sleep, timeout};
+use trivet_base::types::{Kind, Reason, Result as Answered, ShardId, Timestamp};
+use trivet_client::{Client, Connection, Options};
+use trivet_wire::admin::NewTable;
 
 use super::cluster::Cluster;
 use super::crowd;

@@ -10,10 +10,10 @@
 
 use std::time::Duration;
 
-use trivet::raft::{LogBounds, Timers};
-use trivet::runtime::planted::Bug;
-use trivet::runtime::simulation::DiskPace;
-use trivet::types::LinkAction;
+use trivet_base::runtime::planted::Bug;
+use trivet_base::runtime::simulation::DiskPace;
+use trivet_base::types::LinkAction;
+use trivet_raft::{LogBounds, Timers};
 
 use super::cuts::{CutPlan, ShopView};
 use super::entropy::Random;

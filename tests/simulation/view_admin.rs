@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use trivet::client::Client;
-use trivet::runtime::{Clock, sleep};
-use trivet::types::{Reason, Result};
-use trivet::wire::admin::{NewView, TableChange};
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::types::{Reason, Result};
+use trivet_client::Client;
+use trivet_wire::admin::{NewView, TableChange};
 
 use super::cluster::RunningNodes;
 use super::run::Report;

@@ -14,13 +14,13 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet::client::Table;
-use trivet::keyspace::Layout;
-use trivet::runtime::{Clock, sleep};
-use trivet::types::{
+use trivet_base::keyspace::Layout;
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::types::{
     Answer, Error, Page, Partitioning, ReadLevel, Request, Response, Result, ScanBounds, ScanRequest, ShardId, TableId,
     Timestamp, Versioned,
 };
+use trivet_client::Table;
 
 use super::oracle::{self, Clocks, Found, MadeAt, Versions};
 use super::plan::Plan;

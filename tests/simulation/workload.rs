@@ -13,12 +13,12 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use trivet::client::{Client, Connection, Table};
-use trivet::runtime::{Clock, sleep};
-use trivet::types::{
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::types::{
     Action, Answer, Condition, Epoch, Error, Operation, Outcome, Read, ReadLevel, Reason, Request, RequestId, Response,
     Role, ScanBounds, ShardId, Test, Timestamp, Token, Versioned, Write,
 };
+use trivet_client::{Client, Connection, Table};
 
 use super::entropy::Random;
 use super::follow::ReceivedChanges;
@@ -275,7 +275,7 @@ impl Worker {
     }
 
     /// Sends a write to one node, whether it leads or not, and does not retry.
-    async fn write_at_one_node(&mut self, write: Write) -> trivet::types::Result<Answer<Outcome>> {
+    async fn write_at_one_node(&mut self, write: Write) -> trivet_base::types::Result<Answer<Outcome>> {
         let connection = self.random.pick(&self.connections).clone();
         let timeout = self.random.span(Duration::from_secs(1), Duration::from_secs(5));
         let deadline = Clock::system().now() + if self.plan.hasty { timeout / 16 } else { timeout };
@@ -306,7 +306,7 @@ impl Worker {
         }
     }
 
-    fn note(&mut self, id: u64, result: trivet::types::Result<Answer<Outcome>>) {
+    fn note(&mut self, id: u64, result: trivet_base::types::Result<Answer<Outcome>>) {
         let at = self.report.micros();
         let mut history = self.history.lock();
         let writing = &mut history.writes[usize::try_from(id - 1).expect("an index")];
@@ -461,7 +461,7 @@ impl Worker {
         &mut self,
         key: Bytes,
         level: ReadLevel,
-    ) -> trivet::types::Result<Answer<Option<Versioned>>> {
+    ) -> trivet_base::types::Result<Answer<Option<Versioned>>> {
         let connection = self.random.pick(&self.connections).clone();
         let timeout = self.random.span(Duration::from_millis(200), Duration::from_secs(3));
         let deadline = Clock::system().now() + timeout;

@@ -3,10 +3,10 @@
 
 use std::time::Duration;
 
-use trivet::client::{Client, Options};
-use trivet::runtime::{Clock, sleep};
-use trivet::types::{NodeId, Result as Answered, Site, ZoneChange};
-use trivet::wire::admin::TableChange;
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::types::{NodeId, Result as Answered, Site, ZoneChange};
+use trivet_client::{Client, Options};
+use trivet_wire::admin::TableChange;
 
 use super::cluster::Cluster;
 use super::entropy::Random;

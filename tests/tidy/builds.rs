@@ -76,13 +76,13 @@ fn the_shipped_binary_cannot_plant_a_fault() {
     let plants = |code: &str| ["plant(", "plant_from_environment"].iter().any(|name| code.contains(name));
     let planting = sources.iter().filter(|file| file.in_src().is_some() && plants(&code_of(&file.text)));
     let planting: Vec<&str> = planting.map(|file| file.path.as_str()).collect();
-    assert_eq!(planting, ["src/api/base.rs", "src/base/runtime/planted.rs", "src/bin/trivet/main.rs"]);
+    assert_eq!(planting, ["src/base/runtime/planted.rs", "src/bin/trivet/main.rs"]);
     for file in sources.iter().filter(|file| code_of(&file.text).contains("assert_found(")) {
         let is_allowed = file.path.contains("/tests") || file.path == "src/base/runtime/planted.rs";
         assert!(is_allowed, "{}: only unit tests may call `assert_found`, which plants a fault", file.path);
     }
     let main = fs::read_to_string(root().join("src/bin/trivet/main.rs")).expect("src/bin/trivet/main.rs");
-    let guarded = "#[cfg(feature = \"planted\")]\n    trivet::runtime::planted::plant_from_environment();";
+    let guarded = "#[cfg(feature = \"planted\")]\n    trivet_base::runtime::planted::plant_from_environment();";
     assert!(
         main.contains(guarded) && !plants(&main.replace(guarded, "")),
         "only the feature `planted` may plant a fault"

@@ -43,7 +43,7 @@ const RELEASED_FIELDS: &[(&str, &str)] = &[
     ("unfit unfit_samples unfit_until_rebuilt", "src/ tests/ jepsen/"),
 ];
 
-/// Other names that stay, with their path prefixes. All other released names are aliases in files `former_names.rs`.
+/// Other names that stay, with their path prefixes.
 const RELEASED_NAMES: &[(&str, &str)] = &[
     // Generated from the protobuf files.
     ("set_standing SetStandingRequest", "src/client/channel/ src/server/service/"),
@@ -129,10 +129,7 @@ fn retired_words_in(file: &Source) -> Vec<String> {
 
 #[test]
 fn identifiers_contain_no_retired_words() {
-    let mut files = rust_files();
-    let has_released_names = |path: &str| path.starts_with("src/api/") || path.ends_with("/former_names.rs");
-    files.retain(|file| !has_released_names(&file.path));
-    let problems: Vec<String> = files.iter().flat_map(retired_words_in).collect();
+    let problems: Vec<String> = rust_files().iter().flat_map(retired_words_in).collect();
     report("Names must use the standard terms:", &problems);
 }
 

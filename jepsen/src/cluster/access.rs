@@ -5,9 +5,9 @@ use std::process::Command;
 use std::sync::Arc;
 
 use anyhow::{Context, Result, ensure};
-use trivet::client::{Client, Connection, Options};
-use trivet::runtime::Clock;
-use trivet::wire::{Credentials, Tls};
+use trivet_base::runtime::Clock;
+use trivet_client::{Client, Connection, Options};
+use trivet_wire::{Credentials, Tls};
 
 /// The certificate that the nodes and clients of a cluster share.
 #[derive(Clone)]
@@ -45,7 +45,7 @@ impl Access {
     }
 
     /// Connects a client with these options.
-    pub async fn client(&self, options: Options) -> trivet::types::Result<Client> {
+    pub async fn client(&self, options: Options) -> trivet_base::types::Result<Client> {
         Client::connect(&self.endpoints, Options { tls: self.tls(), ..options }).await
     }
 

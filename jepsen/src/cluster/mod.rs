@@ -23,8 +23,8 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::sync::{Mutex, OwnedMutexGuard};
 use tokio::time::Instant;
-use trivet::client::Connection;
-use trivet::runtime::Clock;
+use trivet_base::runtime::Clock;
+use trivet_client::Connection;
 
 pub use access::Access;
 pub use ground::{Machine, Needs, Site};

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use anyhow::{Context, Result, ensure};
 use serde_json::Value;
 use tokio::process::Command;
-use trivet::wire::tls::NODE_NAME;
+use trivet_wire::tls::NODE_NAME;
 
 use super::{ANSWER_WITHIN, Cluster, get};
 

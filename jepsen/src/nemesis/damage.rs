@@ -12,8 +12,8 @@ use futures::future::BoxFuture;
 use rand::RngExt;
 use rand::rngs::SmallRng;
 use rand::seq::IndexedRandom;
-use trivet::client::Options;
-use trivet::types::Reason;
+use trivet_base::types::Reason;
+use trivet_client::Options;
 
 use super::{Misbehaved, Nemesis, Stage, Struck, up, wipe};
 use crate::cluster::{Held, tail};

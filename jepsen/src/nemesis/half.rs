@@ -9,8 +9,8 @@ use futures::future::BoxFuture;
 use rand::rngs::SmallRng;
 use rand::seq::IndexedRandom;
 use tokio::time::{Instant, sleep};
-use trivet::client::Connection;
-use trivet::types::NodeId;
+use trivet_base::types::NodeId;
+use trivet_client::Connection;
 
 use super::{ASK_WITHIN, Misbehaved, Nemesis, Prevented, Stage, Struck, names, some_shard, up};
 use crate::cluster::Needs;

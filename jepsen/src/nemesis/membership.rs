@@ -14,8 +14,8 @@ use rand::RngExt;
 use rand::rngs::SmallRng;
 use rand::seq::IndexedRandom;
 use tokio::time::Instant;
-use trivet::types::{NodeId, Reason, ShardId};
-use trivet::wire::admin::Topology;
+use trivet_base::types::{NodeId, Reason, ShardId};
+use trivet_wire::admin::Topology;
 
 use super::{Misbehaved, Nemesis, Stage, Struck, some_shard, wipe};
 use crate::cluster::HEALTHY_WITHIN;
@@ -158,7 +158,7 @@ async fn load(stage: &Stage, random: &mut SmallRng, id: u64) -> Result<u64> {
 async fn want(stage: &Stage, random: &mut SmallRng, id: u64, state: &'static str) -> Result<()> {
     let until = Instant::now() + DONE_WITHIN;
     loop {
-        let asked = |node: trivet::client::Connection, until| async move {
+        let asked = |node: trivet_client::Connection, until| async move {
             node.set_node_state(NodeId(id), state, false, until).await
         };
         match stage.ask(random, asked).await {
@@ -228,7 +228,7 @@ async fn replace(stage: &Stage, random: &mut SmallRng) -> Result<Struck> {
     let until = Instant::now() + DONE_WITHIN;
     loop {
         let asked =
-            |node: trivet::client::Connection, until| async move { node.decommission(NodeId(id), false, until).await };
+            |node: trivet_client::Connection, until| async move { node.decommission(NodeId(id), false, until).await };
         match stage.ask(random, asked).await {
             Ok(()) => break,
             Err(error) if Instant::now() >= until => {

@@ -37,9 +37,9 @@ use rand::RngExt;
 use rand::rngs::SmallRng;
 use rand::seq::{IndexedRandom, SliceRandom};
 use tokio::sync::MutexGuard;
-use trivet::client::Connection;
-use trivet::types::{Error, Kind, Reason, ShardId, TableId};
-use trivet::wire::admin::{ShardDetails, TableDetails, Topology};
+use trivet_base::types::{Error, Kind, Reason, ShardId, TableId};
+use trivet_client::Connection;
+use trivet_wire::admin::{ShardDetails, TableDetails, Topology};
 
 use crate::cluster::{Cluster, HEALTHY_WITHIN, Held, Needs, tail};
 use crate::history::Stopwatch;

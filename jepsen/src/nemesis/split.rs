@@ -7,8 +7,8 @@ use futures::future::BoxFuture;
 use rand::rngs::SmallRng;
 use rand::seq::{IndexedRandom, SliceRandom};
 use tokio::time::Instant;
-use trivet::types::{Kind, ShardId};
-use trivet::wire::admin::{SplitPoint, SplitReport, TableDetails, Topology};
+use trivet_base::types::{Kind, ShardId};
+use trivet_wire::admin::{SplitPoint, SplitReport, TableDetails, Topology};
 
 use super::{ASK_WITHIN, Nemesis, Prevented, Stage, Struck, is_at_shard_limit, some_adjacent_shards, users_tables};
 use crate::cluster::HEALTHY_WITHIN;

@@ -14,8 +14,8 @@ use rand::RngExt;
 use rand::rngs::SmallRng;
 use rand::seq::IndexedRandom;
 use tokio::time::Instant;
-use trivet::types::{Error, ShardId};
-use trivet::wire::admin::SplitPoint;
+use trivet_base::types::{Error, ShardId};
+use trivet_wire::admin::SplitPoint;
 
 use super::{Misbehaved, Nemesis, Stage, Struck, is_at_shard_limit, membership, some_adjacent_shards, some_shard};
 use crate::cluster::HEALTHY_WITHIN;
@@ -113,21 +113,21 @@ async fn make(step: Step, stage: &Stage, random: &mut SmallRng) -> Result<Option
     match step {
         Step::Split if is_at_shard_limit(&topology) => Ok(None),
         Step::Split => {
-            let asked = |node: trivet::client::Connection, until| async move {
+            let asked = |node: trivet_client::Connection, until| async move {
                 node.split_shard(id, SplitPoint::Middle, false, until).await
             };
             stage.ask(random, asked).await.map(|report| Some(report.left.id))
         }
         Step::Merge => {
             let Some((left, right)) = some_adjacent_shards(&topology, random) else { return Ok(None) };
-            let asked = |node: trivet::client::Connection, until| async move {
+            let asked = |node: trivet_client::Connection, until| async move {
                 node.merge_shards(left, right, false, until).await
             };
             stage.ask(random, asked).await.map(|_| Some(left))
         }
         Step::Move => {
             let Some((shard, from, to)) = membership::some_move(&topology, random) else { return Ok(None) };
-            let asked = |node: trivet::client::Connection, until| async move {
+            let asked = |node: trivet_client::Connection, until| async move {
                 node.move_shard(shard, from, to, false, until).await
             };
             stage.ask(random, asked).await.map(|_| Some(shard))
@@ -137,7 +137,7 @@ async fn make(step: Step, stage: &Stage, random: &mut SmallRng) -> Result<Option
             let voters: Vec<_> = voters.map(|replica| replica.node).collect();
             let Some(&to) = voters.choose(random) else { return Ok(None) };
             let asked =
-                |node: trivet::client::Connection, until| async move { node.transfer_leader(id, to, until).await };
+                |node: trivet_client::Connection, until| async move { node.transfer_leader(id, to, until).await };
             stage.ask(random, asked).await.map(|()| Some(id))
         }
     }

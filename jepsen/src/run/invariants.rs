@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use trivet::client::{Client, Options};
+use trivet_client::{Client, Options};
 
 use crate::cluster::{Access, Cluster, HEALTHY_WITHIN};
 use crate::history::History;

@@ -244,7 +244,7 @@ async fn all_runs(arguments: &Arguments, planned: Vec<plan::Planned>, ground: &A
         }
         None => Ok(()),
     };
-    let seed = arguments.seed.unwrap_or_else(trivet::runtime::random_u64);
+    let seed = arguments.seed.unwrap_or_else(trivet_base::runtime::random_u64);
     if ground.net.is_none() {
         eprintln!("skipped: faults that need network namespaces or separate disks, because they need root");
     }

@@ -11,8 +11,8 @@ use std::time::Duration;
 use anyhow::{Context, Result};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
-use trivet::client::{Client, Options};
-use trivet::wire::admin::NewTable;
+use trivet_client::{Client, Options};
+use trivet_wire::admin::NewTable;
 
 use crate::cluster::Access;
 use crate::history::Stopwatch;

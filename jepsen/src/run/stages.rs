@@ -8,8 +8,8 @@ use anyhow::{Context as _, Result};
 use futures::future::join_all;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
-use trivet::client::Options;
-use trivet::wire::admin::NewView;
+use trivet_client::Options;
+use trivet_wire::admin::NewView;
 
 use super::invariants::{self, RECOVERED_WITHIN};
 use super::parameters::Run;

@@ -13,13 +13,13 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use bytes::Bytes;
-use trivet::client::{Admin, Changes, Client, Connection, Options, ReadFrom, Table};
-use trivet::queue::Queue;
-use trivet::runtime::Clock;
-use trivet::types::{
+use trivet_base::runtime::Clock;
+use trivet_base::types::{
     Answer, ChangesPage, ChangesRequest, Error, Kind, Outcome, Page, Read, ReadLevel, Reason, Request, RequestId,
     Response, ScanBounds, ScanRequest, Transaction, Versioned, Write,
 };
+use trivet_client::queue::Queue;
+use trivet_client::{Admin, Changes, Client, Connection, Options, ReadFrom, Table};
 
 use super::Context;
 
@@ -95,7 +95,7 @@ impl TableAccess {
             }
         };
         let connections = context.cluster.connections(&clock);
-        let ids = Arc::new(Ids { client: trivet::runtime::random_u64(), sequence: AtomicU64::new(1) });
+        let ids = Arc::new(Ids { client: trivet_base::runtime::random_u64(), sequence: AtomicU64::new(1) });
         Ok(TableAccess { table: table.into(), routing: client.table(table), client, connections, ids, clock })
     }
 

@@ -11,9 +11,9 @@ use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use rand::RngExt;
 use serde_json::{Value, json};
-use trivet::client::ReadFrom;
-use trivet::types::{Action, Header, Operation, ReadLevel, Timestamp, Token, Write};
-use trivet::wire::admin::NewTable;
+use trivet_base::types::{Action, Header, Operation, ReadLevel, Timestamp, Token, Write};
+use trivet_client::ReadFrom;
+use trivet_wire::admin::NewTable;
 
 use super::access::{Access, TableAccess};
 use super::worker::{Worker, drive, lose, made, provenance, until_read, with};

@@ -15,10 +15,10 @@ use futures::future::BoxFuture;
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use serde_json::{Map, Value, json};
-use trivet::types::{
+use trivet_base::types::{
     Action, Answer, Condition, Operation, Page, ReadLevel, ScanBounds, ScanRequest, Test, Timestamp, Versioned, Write,
 };
-use trivet::wire::admin::NewTable;
+use trivet_wire::admin::NewTable;
 
 use super::access::{Access, TableAccess};
 use super::worker::{Worker, drive, lose, made, provenance, until_read, with};

@@ -12,10 +12,10 @@ use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use rand::RngExt;
 use serde_json::{Map, Value, json};
-use trivet::types::{
+use trivet_base::types::{
     Action, Condition, Operation, ReadLevel, ScanBounds, ScanRequest, Test, Timestamp, Versioned, Write,
 };
-use trivet::wire::admin::NewTable;
+use trivet_wire::admin::NewTable;
 
 use super::access::{Access, TableAccess};
 use super::worker::{Worker, drive, lose, made, provenance, until_read, with};

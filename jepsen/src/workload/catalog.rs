@@ -25,9 +25,9 @@ use futures::future::{BoxFuture, try_join, try_join_all};
 use rand::RngExt;
 use serde_json::{Value, json};
 use tokio::time::Instant;
-use trivet::client::Admin;
-use trivet::types::{Action, Error, Operation, Partitioning, ReadLevel, Reason, ScanRequest, Write};
-use trivet::wire::admin::{NewTable, NewView, TableDetails};
+use trivet_base::types::{Action, Error, Operation, Partitioning, ReadLevel, Reason, ScanRequest, Write};
+use trivet_client::Admin;
+use trivet_wire::admin::{NewTable, NewView, TableDetails};
 
 use super::access::{Access, Lost, TableAccess};
 use super::worker::{Pace, drive, lose, made, pace, provenance, random, with};

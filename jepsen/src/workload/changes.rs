@@ -16,8 +16,8 @@ use futures::FutureExt as _;
 use futures::future::{BoxFuture, join_all, try_join, try_join_all};
 use rand::RngExt;
 use serde_json::{Value, json};
-use trivet::types::{Action, Operation, Write};
-use trivet::wire::admin::NewTable;
+use trivet_base::types::{Action, Operation, Write};
+use trivet_wire::admin::NewTable;
 
 use super::access::{Access, TableAccess};
 use super::follower::{Follower, Habit, sight};

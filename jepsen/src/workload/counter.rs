@@ -13,8 +13,8 @@ use futures::FutureExt as _;
 use futures::future::{BoxFuture, join};
 use rand::RngExt;
 use serde_json::{Value, json};
-use trivet::types::{Action, Answer, Operation, Outcome, ReadLevel, Reason, RequestId, Write};
-use trivet::wire::admin::NewTable;
+use trivet_base::types::{Action, Answer, Operation, Outcome, ReadLevel, Reason, RequestId, Write};
+use trivet_wire::admin::NewTable;
 
 use super::access::{Access, Lost, TableAccess};
 use super::worker::{Worker, drive, lose, made, provenance, until_read, with};

@@ -10,8 +10,8 @@ use futures::FutureExt as _;
 use futures::future::{BoxFuture, try_join_all};
 use serde_json::{Value, json};
 use tokio::process::Command;
-use trivet::types::{Action, Operation, Write};
-use trivet::wire::admin::NewTable;
+use trivet_base::types::{Action, Operation, Write};
+use trivet_wire::admin::NewTable;
 
 use super::access::TableAccess;
 use super::worker::{pace, until_read};

@@ -27,8 +27,8 @@ use rand::rngs::StdRng;
 use serde_json::{Value, json};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
-use trivet::client::Followed;
-use trivet::types::{Change, ChangesRequest, Reason, ScanRequest};
+use trivet_base::types::{Change, ChangesRequest, Reason, ScanRequest};
+use trivet_client::Followed;
 
 use super::access::TableAccess;
 use super::worker::{lose, provenance, with};

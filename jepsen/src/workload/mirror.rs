@@ -13,9 +13,11 @@ use futures::FutureExt as _;
 use futures::future::{BoxFuture, join3, try_join, try_join_all};
 use rand::RngExt;
 use serde_json::{Value, json};
-use trivet::client::Client;
-use trivet::types::{Action, Error, Operation, ReadLevel, Row, ScanBounds, ScanRequest, Timestamp, Transaction, Write};
-use trivet::wire::admin::NewTable;
+use trivet_base::types::{
+    Action, Error, Operation, ReadLevel, Row, ScanBounds, ScanRequest, Timestamp, Transaction, Write,
+};
+use trivet_client::Client;
+use trivet_wire::admin::NewTable;
 
 use super::access::{TIMEOUT, TableAccess};
 use super::bank::{balance, put};

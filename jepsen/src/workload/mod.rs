@@ -36,7 +36,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use tokio::sync::watch;
-use trivet::wire::admin::NewTable;
+use trivet_wire::admin::NewTable;
 
 use crate::check::Verdict;
 use crate::cluster::Access;

@@ -9,8 +9,8 @@ use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use rand::RngExt;
 use serde_json::{Value, json};
-use trivet::queue::{Job, NewJob, Queue, TAKE_MAX, Take};
-use trivet::wire::admin::NewTable;
+use trivet_client::queue::{Job, NewJob, Queue, TAKE_MAX, Take};
+use trivet_wire::admin::NewTable;
 
 use super::access::{Lost, TableAccess};
 use super::worker::{drive, lose, until_read};

@@ -13,8 +13,8 @@ use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use rand::RngExt;
 use serde_json::{Value, json};
-use trivet::types::{Action, Condition, Operation, ReadLevel, Test, Timestamp, Versioned, Write};
-use trivet::wire::admin::NewTable;
+use trivet_base::types::{Action, Condition, Operation, ReadLevel, Test, Timestamp, Versioned, Write};
+use trivet_wire::admin::NewTable;
 
 use super::access::{Access, TableAccess};
 use super::worker::{Worker, drive, lose, made, provenance, until_read, with};

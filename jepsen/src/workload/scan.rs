@@ -16,8 +16,8 @@ use rand::RngExt;
 use rand::rngs::StdRng;
 use serde_json::{Value, json};
 use tokio::time::Instant;
-use trivet::types::{Action, Operation, Partitioning, ScanRequest, Write};
-use trivet::wire::admin::NewTable;
+use trivet_base::types::{Action, Operation, Partitioning, ScanRequest, Write};
+use trivet_wire::admin::NewTable;
 
 use super::access::{Access, TableAccess};
 use super::worker::{Worker, drive, lose, made, random, until_read, with};

@@ -10,8 +10,8 @@ use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use rand::RngExt;
 use serde_json::{Value, json};
-use trivet::types::{Action, Operation, ScanBounds, ScanRequest, Write};
-use trivet::wire::admin::NewTable;
+use trivet_base::types::{Action, Operation, ScanBounds, ScanRequest, Write};
+use trivet_wire::admin::NewTable;
 
 use super::access::{Access, Lost, TableAccess};
 use super::worker::{drive, lose, made, until_read};

@@ -12,8 +12,8 @@ use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use rand::RngExt;
 use serde_json::{Value, json};
-use trivet::types::{Action, Operation, ReadLevel, Write};
-use trivet::wire::admin::NewTable;
+use trivet_base::types::{Action, Operation, ReadLevel, Write};
+use trivet_wire::admin::NewTable;
 
 use super::access::{Access, TableAccess};
 use super::worker::{Worker, drive, lose, made, provenance, until_read, with};

@@ -10,7 +10,7 @@ use rand::{RngExt, SeedableRng};
 use serde_json::Value;
 use tokio::sync::watch;
 use tokio::time::Instant;
-use trivet::types::{Answer, Header, Role};
+use trivet_base::types::{Answer, Header, Role};
 
 use super::Context;
 use super::access::{Access, Lost, TableAccess};
@@ -119,7 +119,7 @@ pub fn provenance(header: &Header) -> Extra {
 }
 
 /// The fields that show which node and replica answered a write, and which version the write has created.
-pub fn made(answer: &Answer<trivet::types::Outcome>) -> Extra {
+pub fn made(answer: &Answer<trivet_base::types::Outcome>) -> Extra {
     let mut extra = provenance(&answer.header);
     extra.insert("version".into(), answer.body.timestamp.0.into());
     extra

@@ -36,7 +36,6 @@ mod changes_cursor;
 mod cursor;
 mod endings;
 mod escape;
-mod former_names;
 mod layout;
 mod ranges;
 mod scan;

@@ -18,7 +18,6 @@
 mod admission;
 mod breaker;
 mod clocks;
-mod former_names;
 mod quota;
 mod reserve;
 mod retry_budget;
@@ -27,8 +26,6 @@ mod window;
 pub use admission::Admission;
 pub use breaker::{Breaker, Health};
 pub use clocks::{CLOCK_NOTED_MS, CLOCKS_AGREE_MS, ClockJudge, Clocks, Judgement, NEW_TIME_AFTER, apart, clocks_agree};
-#[doc(hidden)]
-pub use former_names::*;
 pub use quota::{Sliding, part};
 pub use reserve::{FreeSpace, Reserve};
 pub use retry_budget::RetryBudget;

@@ -101,6 +101,7 @@ pub struct ViewKey {
 
 /// A row that a lookup has found.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct ViewRow {
     /// The row's `order_by` fields and its source, decoded from the stored key.
     pub key: ViewKey,

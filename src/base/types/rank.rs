@@ -15,6 +15,7 @@ const SHORT_SCAN_ROWS: usize = 100;
 /// How important a call is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
+#[non_exhaustive]
 pub enum Class {
     /// Work that can wait, such as exports and backups. Refused first.
     Bulk,

@@ -53,6 +53,7 @@ pub enum Partitioning {
 /// Whether a table serves requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
+#[non_exhaustive]
 pub enum TableState {
     /// The table serves requests.
     Ready,

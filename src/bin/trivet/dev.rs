@@ -8,13 +8,13 @@ use futures::FutureExt;
 use futures::future::LocalBoxFuture;
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::process::Command;
-use trivet::testing::Cluster;
-use trivet::types::Limits;
+use trivet_base::types::Limits;
 use trivet_cli::TemporaryCluster;
 use trivet_cli::common::child::{Signals, code};
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
 use trivet_cli::common::identity::Identity;
+use trivet_server::testing::Cluster;
 
 /// Runs a cluster of one node, for development and tests.
 ///
@@ -39,7 +39,7 @@ pub struct Args {
 
 /// Runs `dev`.
 pub async fn run(args: Args, global: &Global) -> Ended {
-    trivet::ops::logs::install(&args.log, trivet::ops::logs::Format::Text)
+    trivet_server::ops::logs::install(&args.log, trivet_server::ops::logs::Format::Text)
         .map_err(|error| Stop::usage(format!("--log: {error}")))?;
 
     // Catch signals before the node starts, so that an early one cannot leave its temporary directory behind.

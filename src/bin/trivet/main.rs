@@ -17,7 +17,7 @@ mod serve;
 use std::process::ExitCode;
 
 use tikv_jemallocator::Jemalloc;
-use trivet::ops::CountingAllocator;
+use trivet_server::ops::CountingAllocator;
 
 /// RocksDB and the server allocate from many threads at once. jemalloc keeps allocation fast and resident memory small.
 #[global_allocator]
@@ -28,7 +28,7 @@ fn main() -> ExitCode {
         return code;
     }
     #[cfg(feature = "planted")]
-    trivet::runtime::planted::plant_from_environment();
+    trivet_base::runtime::planted::plant_from_environment();
 
     let arguments: Vec<_> = std::env::args_os().collect();
     command_line::Cli::from_arguments(&arguments).unwrap_or_else(|error| error.exit()).run().into()

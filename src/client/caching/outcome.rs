@@ -8,6 +8,7 @@ use trivet_base::types::Error;
 
 /// The result of [`Table::get_or_load`](crate::Table::get_or_load).
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Loaded {
     /// `None` if the loader has found no value.
     pub value: Option<Bytes>,

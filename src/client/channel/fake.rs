@@ -10,6 +10,7 @@ use parking_lot::Mutex;
 use tokio::sync::mpsc;
 use tokio_stream::StreamExt;
 use tokio_stream::wrappers::UnboundedReceiverStream;
+use tonic::codegen::BoxStream;
 use tonic::transport::Server;
 use tonic::{Code, Request as Message, Response as Reply, Status, Streaming};
 use trivet_base::runtime::simulation::Scope;
@@ -222,10 +223,6 @@ impl SharedState {
 
 #[tonic::async_trait]
 impl Kv for SharedState {
-    type ScanStream = UnboundedReceiverStream<Result<v1::ScanResponse, Status>>;
-    type ChangesStream = UnboundedReceiverStream<Result<v1::ChangesResponse, Status>>;
-    type PipelineStream = UnboundedReceiverStream<Result<v1::PipelineResponse, Status>>;
-
     async fn get(&self, question: Message<v1::GetRequest>) -> Result<Reply<v1::GetResponse>, Status> {
         self.unary(question).await
     }
@@ -276,10 +273,6 @@ impl Kv for SharedState {
         self.unary(question).await
     }
 
-    async fn scan(&self, _: Message<v1::ScanRequest>) -> Result<Reply<Self::ScanStream>, Status> {
-        Err(Status::unimplemented("clients ask page by page"))
-    }
-
     async fn scan_page(&self, question: Message<v1::ScanRequest>) -> Result<Reply<v1::ScanResponse>, Status> {
         self.unary(question).await
     }
@@ -290,10 +283,6 @@ impl Kv for SharedState {
 
     async fn history(&self, question: Message<v1::HistoryRequest>) -> Result<Reply<v1::ScanResponse>, Status> {
         self.unary(question).await
-    }
-
-    async fn changes(&self, _: Message<v1::ChangesRequest>) -> Result<Reply<Self::ChangesStream>, Status> {
-        Err(Status::unimplemented("clients ask page by page"))
     }
 
     async fn changes_page(&self, question: Message<v1::ChangesRequest>) -> Result<Reply<v1::ChangesResponse>, Status> {
@@ -311,7 +300,7 @@ impl Kv for SharedState {
     async fn pipeline(
         &self,
         stream: Message<Streaming<v1::PipelineRequest>>,
-    ) -> Result<Reply<Self::PipelineStream>, Status> {
+    ) -> Result<Reply<BoxStream<v1::PipelineResponse>>, Status> {
         let (answers, outgoing) = mpsc::unbounded_channel();
         let state = self.clone();
         let mut stream = stream.into_inner();
@@ -361,7 +350,7 @@ impl Kv for SharedState {
                 }
             }
         });
-        Ok(Reply::new(UnboundedReceiverStream::new(outgoing)))
+        Ok(Reply::new(Box::pin(UnboundedReceiverStream::new(outgoing))))
     }
 }
 

@@ -47,7 +47,6 @@ mod definitions;
 mod document;
 mod encoded_list;
 mod flaws;
-mod former_names;
 mod import;
 mod keys;
 mod lost_writes;
@@ -83,8 +82,6 @@ pub use create::Created;
 pub use document::{ITEMS_MAX, Item, Move, NewOrder, Order, QUANTITY_MAX, REFUNDS_MAX, Step, Submission};
 pub use encoded_list::list_encoded;
 pub use flaws::PLAUSIBLE_TIMES_MS;
-#[doc(hidden)]
-pub use former_names::*;
 pub use import::{CheckedImport, IMPORT_DOCUMENTS_MAX, ImportOutcome, Imported};
 pub use keys::{ID_BYTES_MAX, NAME_BYTES_MAX, NOTE_BYTES_MAX, SETTING_KEYS, key_for, new_request_id};
 pub use lost_writes::{COUNTER_TABLES, LostOrder, LostWrites, SortedLosses};

@@ -178,6 +178,7 @@ fn all_views() -> impl Iterator<Item = (&'static str, &'static str)> {
 
 /// What [`set_up`] has done with one table or view.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub enum Made {
     /// The table or view was created.
     Created,

@@ -18,6 +18,7 @@ use trivet_base::types::{Error, Reason, Result};
 /// The status of an order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
+#[non_exhaustive]
 pub enum Status {
     /// Submitted but not paid. Every order starts in this status.
     AwaitingPayment,

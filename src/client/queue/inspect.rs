@@ -38,6 +38,7 @@ pub struct Counts {
 
 /// A page of dead letters.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct DeadLetters {
     /// The dead letters with their bodies, ordered by lane and then by key.
     pub jobs: Vec<Job>,

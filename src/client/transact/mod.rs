@@ -22,6 +22,7 @@ use crate::Client;
 
 /// The result of [`Client::transact`] and [`Table::update`](crate::Table::update).
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Committed<T> {
     /// The value that the last run of the closure returned.
     pub value: T,

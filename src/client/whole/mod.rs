@@ -39,6 +39,7 @@ pub struct ChangeGroup {
 
 /// A page of [`FollowedTransactions`].
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct TransactionsPage {
     /// The groups, in the order of their versions. Empty if none became complete for a second.
     pub groups: Vec<ChangeGroup>,

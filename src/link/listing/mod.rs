@@ -26,13 +26,6 @@ use crate::connections::{ConnectionTarget, Connections};
 use crate::context::Failure;
 use crate::{mysql, postgres};
 
-/// Reads all tables of a schema, and returns the text of [`derive_file`].
-///
-/// Errors: `INVALID_REQUEST`, with what to correct.
-pub async fn define_schema(connections: &Connections, connection: &str, schema: &str) -> Result<String> {
-    Ok(derive_file(connections, connection, schema, &Selection::default()).await?.text)
-}
-
 /// Reads the selected tables of a schema, and returns the file that links them. It changes nothing in the database.
 ///
 /// Errors: `INVALID_REQUEST`, with what to correct.

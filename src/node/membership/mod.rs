@@ -27,7 +27,6 @@ mod clocks;
 mod damage;
 pub(crate) mod feed_times;
 mod fences;
-mod former_names;
 mod identity;
 mod leader_hints;
 mod leaders;

@@ -7,11 +7,11 @@ use bytes::Bytes;
 use futures::StreamExt;
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::TcpListenerStream;
-use tonic::{Request, Response, Status, Streaming};
+use tonic::{Request, Response, Status};
 use trivet_base::runtime::spawn;
 use trivet_base::types::{Error, NodeId, Reason};
 use trivet_wire::proto::internal::peer_server::{Peer, PeerServer};
-use trivet_wire::proto::internal::{AskRequest, AskResponse, FrameBatch, SnapshotChunk, SnapshotDone};
+use trivet_wire::proto::internal::{AskRequest, AskResponse};
 use trivet_wire::to_status;
 
 /// The first byte of a TLS connection.
@@ -26,16 +26,6 @@ struct FakePeer {
 
 #[tonic::async_trait]
 impl Peer for FakePeer {
-    type FramesStream = futures::stream::Empty<Result<FrameBatch, Status>>;
-
-    async fn frames(&self, _: Request<Streaming<FrameBatch>>) -> Reply<Self::FramesStream> {
-        Err(Status::unimplemented("no replicas"))
-    }
-
-    async fn snapshot(&self, _: Request<Streaming<SnapshotChunk>>) -> Reply<SnapshotDone> {
-        Err(Status::unimplemented("no replicas"))
-    }
-
     async fn ask(&self, request: Request<AskRequest>) -> Reply<AskResponse> {
         if ![0, self.node.0].contains(&request.get_ref().to_node) {
             return Err(to_status(&Error::new(Reason::NotReady, "this is not the requested node")));

@@ -25,7 +25,6 @@ mod calls;
 mod connections;
 #[cfg(test)]
 pub(crate) mod fake;
-mod former_names;
 mod frames;
 pub mod metrics;
 mod responses;

@@ -29,7 +29,6 @@ mod busy;
 mod disk_space;
 mod exchanges;
 mod fitness;
-mod former_names;
 mod guests;
 mod handover;
 mod history;
@@ -53,8 +52,6 @@ pub(crate) use disk_space::is_about_free_space;
 pub use disk_space::{DiskSpace, FreeSpaceAsk};
 pub use exchanges::{AllSealedAsk, ExchangeEvent, StoredAsk};
 pub use fitness::Fitness;
-#[doc(hidden)]
-pub use former_names::*;
 pub use handover::{Handover, NeededAsk, StoppingAsk, TransferAsk};
 pub(crate) use history::has_unknown_claim;
 pub use hosting::Host;

@@ -113,22 +113,11 @@ impl Freshness {
         Freshness { member, views: Mutex::default(), counters: ProofCounters::look_up() }
     }
 
-    /// Waits until a replica of a view can answer a read at this level.
+    /// Waits until a replica of a view can answer a read at this level. If the read names the `slot` of all its rows,
+    /// only these need to be fresh.
     ///
     /// Errors: `VIEW_BEHIND`, which names the sources that the view lags behind; `TOO_STALE`, which names the leader,
     /// if a follower does not catch up in time.
-    pub async fn reach_view(
-        self: &Arc<Self>,
-        entry: &TableEntry,
-        view: &ViewDescriptor,
-        shard: &Shard,
-        level: ReadLevel,
-        deadline: Instant,
-    ) -> Result<ReachedLevel> {
-        self.reach_rows(entry, view, shard, None, level, deadline).await
-    }
-
-    /// Like [`Freshness::reach_view`]. If the read names the `slot` of all its rows, only these need to be fresh.
     pub(super) async fn reach_rows(
         self: &Arc<Self>,
         entry: &TableEntry,

@@ -285,9 +285,7 @@ impl kv_server::Kv for Kv {
         Ok(Response::new(v1::SnapshotResponse { version }))
     }
 
-    type ScanStream = Answers<v1::ScanResponse>;
-
-    async fn scan(&self, request: Request<v1::ScanRequest>) -> Result<Response<Self::ScanStream>, Status> {
+    async fn scan(&self, request: Request<v1::ScanRequest>) -> Result<Response<Answers<v1::ScanResponse>>, Status> {
         self.scan_pages(request).await.map(streamed)
     }
 
@@ -298,9 +296,10 @@ impl kv_server::Kv for Kv {
         self.unary(Method::ChangesPage, request).await
     }
 
-    type ChangesStream = Answers<v1::ChangesResponse>;
-
-    async fn changes(&self, request: Request<v1::ChangesRequest>) -> Result<Response<Self::ChangesStream>, Status> {
+    async fn changes(
+        &self,
+        request: Request<v1::ChangesRequest>,
+    ) -> Result<Response<Answers<v1::ChangesResponse>>, Status> {
         let address = Caller::address(request.extensions());
         let importance = Importance::from_metadata(request.metadata()).map_err(|error| self.refused(&error))?;
         let mut changes = ChangeStream::open(self.edge.clone(), request).map_err(|error| self.refused(&error))?;
@@ -313,12 +312,10 @@ impl kv_server::Kv for Kv {
         Ok(streamed(all))
     }
 
-    type PipelineStream = Answers<v1::PipelineResponse>;
-
     async fn pipeline(
         &self,
         mut request: Request<Streaming<v1::PipelineRequest>>,
-    ) -> Result<Response<Self::PipelineStream>, Status> {
+    ) -> Result<Response<Answers<v1::PipelineResponse>>, Status> {
         Caller::opens_stream(request.extensions());
         let caller = request.extensions().get::<Caller>().cloned();
         let importance = Importance::from_metadata(request.metadata()).map_err(|error| self.refused(&error))?;

@@ -52,7 +52,6 @@ mod edge;
 mod entry_point;
 mod explain;
 mod follow;
-mod former_names;
 mod forwarded;
 mod grpc;
 mod guard;
@@ -93,8 +92,6 @@ mod zone;
 
 pub use deadline::{DEFAULT as DEADLINE_DEFAULT, MAX as DEADLINE_MAX};
 pub use entry_point::EntryPoint;
-#[doc(hidden)]
-pub use former_names::*;
 pub use grpc::{Grpc, GrpcOptions, Health, services};
 pub(crate) use guard::methods::METHODS;
 pub(crate) use idempotency::IdempotencyKey;

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use futures::stream::BoxStream;
 use prost::Message;
+use tonic::codegen::BoxStream;
 use tonic::{Request, Response, Status, Streaming};
 use trivet_base::access::{Keys, Need, Right};
 use trivet_base::runtime::timeout;
@@ -158,9 +158,10 @@ impl queue_server::Queue for Queues {
         .await
     }
 
-    type ReceiveStream = BoxStream<'static, Result<v1::ReceiveResponse, Status>>;
-
-    async fn receive(&self, request: Request<Streaming<v1::ReceiveRequest>>) -> Answered<Self::ReceiveStream> {
+    async fn receive(
+        &self,
+        request: Request<Streaming<v1::ReceiveRequest>>,
+    ) -> Answered<BoxStream<v1::ReceiveResponse>> {
         queue_stream::open(&self.0, request).await
     }
 

@@ -12,7 +12,6 @@ mod balance;
 mod checksums;
 mod cluster;
 mod documents;
-mod former_names;
 mod levels;
 mod links;
 mod mirror;
@@ -33,8 +32,6 @@ pub use balance::{BalanceReport, NodeShare};
 pub use checksums::{ChecksumReport, Content, ReplicaChecksum};
 pub use cluster::{ClusterStatus, NodeDetails, Topology};
 pub use documents::{BadDocumentGroup, LackingField, ViewDocuments, ViewOmissions};
-#[doc(hidden)]
-pub use former_names::*;
 pub use levels::{HistoryHold, LevelReport};
 pub use monitoring::{SlowCall, SlowCalls, TableLoad, TableLoads};
 pub use probes::{NodeProbes, Probe, ProbeReport};

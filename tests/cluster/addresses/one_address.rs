@@ -8,12 +8,12 @@ use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
 use tonic::transport::Endpoint;
 use tonic::{Status, Streaming};
-use trivet::client::{Client, Options};
-use trivet::wire::proto::queue::v1::ReceiveRequest;
-use trivet::wire::proto::queue::v1::queue_client::QueueClient;
-use trivet::wire::proto::v1::cluster_client::ClusterClient;
-use trivet::wire::proto::v1::kv_client::KvClient;
-use trivet::wire::proto::v1::{ChangesRequest, StatusRequest};
+use trivet_client::{Client, Options};
+use trivet_wire::proto::queue::v1::ReceiveRequest;
+use trivet_wire::proto::queue::v1::queue_client::QueueClient;
+use trivet_wire::proto::v1::cluster_client::ClusterClient;
+use trivet_wire::proto::v1::kv_client::KvClient;
+use trivet_wire::proto::v1::{ChangesRequest, StatusRequest};
 
 use super::{assert_value, with_a_value};
 use crate::harness::{Cluster, Entry, HEALTHY_WITHIN, eventually, reason};

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use trivet::wire::proto::queue::v1::AcquireRequest;
-use trivet::wire::proto::queue::v1::leases_client::LeasesClient;
-use trivet::wire::proto::v1::rule_client::RuleClient;
-use trivet::wire::proto::v1::{ListRulesRequest, TopologyRequest};
+use trivet_wire::proto::queue::v1::AcquireRequest;
+use trivet_wire::proto::queue::v1::leases_client::LeasesClient;
+use trivet_wire::proto::v1::rule_client::RuleClient;
+use trivet_wire::proto::v1::{ListRulesRequest, TopologyRequest};
 
 use super::with_a_value;
 use crate::harness::{Cluster, client_options, eventually, http, with_long_deadline};
@@ -60,7 +60,7 @@ async fn a_node_that_is_cut_off_does_not_deny_a_table_that_it_has_missed() {
     cluster.start(3);
 
     let client =
-        trivet::client::Client::connect(&[cluster.node(3).address()], client_options()).await.expect("connected");
+        trivet_client::Client::connect(&[cluster.node(3).address()], client_options()).await.expect("connected");
     let error = client.table("late").within(Duration::from_secs(2)).get("k").await.expect_err("no majority runs");
     assert!(error.is_outage(), "{error}");
 }

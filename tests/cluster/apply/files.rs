@@ -1,6 +1,6 @@
 //! What the command does with good and bad files, and with the decisions of operators.
 
-use trivet::wire::admin::ViewState;
+use trivet_wire::admin::ViewState;
 
 use super::{apply, assert_ends, client, run, serves, view};
 use crate::harness::{Cluster, eventually};

@@ -8,7 +8,7 @@ mod secured;
 mod steps;
 mod views;
 
-use trivet::client::Client;
+use trivet_client::Client;
 
 use crate::harness::{Cluster, Finished, client_options, eventually};
 

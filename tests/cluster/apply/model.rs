@@ -8,8 +8,8 @@ use std::io::{BufRead, BufReader};
 
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
-use trivet::client::Client;
-use trivet::types::Result;
+use trivet_base::types::Result;
+use trivet_client::Client;
 
 use super::{apply, client, run, view, write};
 use crate::harness::{Cluster, eventually};

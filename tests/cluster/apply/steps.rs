@@ -1,9 +1,9 @@
 //! A step takes effect only while its objects are as the plan saw them, and it can be repeated.
 
-use trivet::types::Reason;
-use trivet::wire::proto::v1::apply_client::ApplyClient;
-use trivet::wire::proto::v1::step::Request;
-use trivet::wire::proto::v1::{ApplyRulesRequest, ExpectedObject, ObjectKind, RunStepRequest, Step};
+use trivet_base::types::Reason;
+use trivet_wire::proto::v1::apply_client::ApplyClient;
+use trivet_wire::proto::v1::step::Request;
+use trivet_wire::proto::v1::{ApplyRulesRequest, ExpectedObject, ObjectKind, RunStepRequest, Step};
 
 use super::{apply, client, run};
 use crate::harness::Cluster;

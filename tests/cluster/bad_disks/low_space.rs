@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use trivet::types::{Action, Error, Reason, Transaction};
+use trivet_base::types::{Action, Error, Reason, Transaction};
 
 use super::{NEARLY_FULL_BYTES, SmallDisk, start_on_small_disks};
 use crate::harness::{Cluster, Node, eventually};

@@ -329,7 +329,7 @@ async fn the_console_names_the_setting_if_data_is_off() {
         browser.shows(".off", "--set http_data=on").await;
     }
     browser.check("data-off").await;
-    for (path, _) in trivet::console::CALLS {
+    for (path, _) in trivet_server::console::CALLS {
         assert_eq!(super::other_sites::post(&browser, path, "{}").await, 403, "{path}");
     }
 }

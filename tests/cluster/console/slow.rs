@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use trivet::wire::proto::orders::v1::{CreateOrderRequest, orders_client::OrdersClient};
-use trivet::wire::proto::queue::v1::{PutRequest, queue_client::QueueClient};
-use trivet::wire::proto::v1::kv_client::KvClient;
+use trivet_wire::proto::orders::v1::{CreateOrderRequest, orders_client::OrdersClient};
+use trivet_wire::proto::queue::v1::{PutRequest, queue_client::QueueClient};
+use trivet_wire::proto::v1::kv_client::KvClient;
 
 use super::browser::Browser;
 use crate::harness::{Cluster, Shim, eventually, http, put};
@@ -24,7 +24,7 @@ fn with_slow_writes(setting: &str) -> Option<(Cluster, Shim)> {
 
 fn for_user<T>(message: T) -> tonic::Request<T> {
     let mut request = tonic::Request::new(message);
-    request.metadata_mut().insert(trivet::wire::USER_HEADER, USER.parse().expect("ASCII"));
+    request.metadata_mut().insert(trivet_wire::USER_HEADER, USER.parse().expect("ASCII"));
     request
 }
 

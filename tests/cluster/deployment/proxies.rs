@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use tonic::transport::Endpoint;
-use trivet::client::AccessToken;
-use trivet::wire::proto::v1::kv_client::KvClient;
-use trivet::wire::{Channel, Credentials};
+use trivet_client::AccessToken;
+use trivet_wire::proto::v1::kv_client::KvClient;
+use trivet_wire::{Channel, Credentials};
 
 use super::file;
 use crate::harness::{Cluster, eventually, finish, free_port, get, get_any, http, put, refused};

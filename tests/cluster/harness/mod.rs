@@ -17,11 +17,11 @@ use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tonic::transport::{Channel, Endpoint};
-use trivet::client::{Client, Options};
-use trivet::wire::proto::v1::cluster_client::ClusterClient;
-use trivet::wire::proto::v1::kv_client::KvClient;
-use trivet::wire::proto::v1::table_client::TableClient;
-use trivet::wire::proto::v1::{
+use trivet_client::{Client, Options};
+use trivet_wire::proto::v1::cluster_client::ClusterClient;
+use trivet_wire::proto::v1::kv_client::KvClient;
+use trivet_wire::proto::v1::table_client::TableClient;
+use trivet_wire::proto::v1::{
     ChecksumRequest, ChecksumResponse, CreateTableRequest, DescribeTableRequest, Partitioning, ShardInfo,
     StatusRequest, TransferLeaderRequest,
 };

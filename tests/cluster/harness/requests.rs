@@ -4,7 +4,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use tonic::Status;
 use tonic_types::StatusExt;
-use trivet::wire::proto::v1::{
+use trivet_wire::proto::v1::{
     Condition, GetRequest, IncrementRequest, Operation, Put, PutRequest, ReadLevel, RequestId, WriteRequest, condition,
     operation, read_level,
 };
@@ -16,7 +16,7 @@ pub fn now_ms() -> u64 {
 
 /// Request id of a new client, issued now.
 pub fn fresh_id() -> RequestId {
-    RequestId { client: trivet::runtime::random_u64(), sequence: 1, issued_ms: now_ms() }
+    RequestId { client: trivet_base::runtime::random_u64(), sequence: 1, issued_ms: now_ms() }
 }
 
 pub fn get(table: &str, key: impl AsRef<[u8]>) -> GetRequest {

@@ -5,9 +5,9 @@ use std::time::Duration;
 use futures::FutureExt;
 use tonic::Streaming;
 use tonic::transport::{Channel, Endpoint};
-use trivet::wire::proto::queue::v1::{self as queue, queue_client::QueueClient};
-use trivet::wire::proto::v1::kv_client::KvClient;
-use trivet::wire::proto::v1::{Call, PipelineRequest, ScanRequest, ScanResponse, answer::Answer, call};
+use trivet_wire::proto::queue::v1::{self as queue, queue_client::QueueClient};
+use trivet_wire::proto::v1::kv_client::KvClient;
+use trivet_wire::proto::v1::{Call, PipelineRequest, ScanRequest, ScanResponse, answer::Answer, call};
 
 use super::client::{Connection, ask};
 use crate::harness::{Cluster, batch, eventually, get, if_absent, put, refused, set};

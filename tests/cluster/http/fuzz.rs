@@ -96,7 +96,7 @@ async fn requests_from_the_openapi_schemas_never_give_an_internal_error() {
             break;
         }
         let mut dice = Dice(seed.into());
-        for (verb, path) in trivet::server::rest::routes() {
+        for (verb, path) in trivet_server::rest::routes() {
             // An earlier request may have dropped or renamed the table.
             let table = br#"{"name": "t", "partitioning": "HASH", "shards": 1}"#;
             ask(port, "POST /trivet.v1.Table/Create", &[JSON], table).await;

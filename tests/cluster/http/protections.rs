@@ -1,7 +1,7 @@
 //! No HTTP method or route ignores an idempotency key or a condition.
 
 use serde_json::json;
-use trivet::server::rest::routes;
+use trivet_server::rest::routes;
 
 use super::client::{JSON, ask};
 use crate::harness::{Cluster, now_ms, put};

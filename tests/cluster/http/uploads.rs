@@ -1,7 +1,7 @@
 //! The requests of all transports share one budget of memory.
 
 use futures::StreamExt;
-use trivet::wire::proto::v1::{Call, PipelineRequest, answer::Answer, call};
+use trivet_wire::proto::v1::{Call, PipelineRequest, answer::Answer, call};
 
 use super::client::{Connection, ask};
 use crate::harness::{Cluster, batch, eventually, put, refused, set};

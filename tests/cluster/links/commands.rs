@@ -1,7 +1,7 @@
 //! What commands, problems and metrics conclude from a status. The test plays the runner, so it controls each status.
 
 use serde_json::{Value, json};
-use trivet::types::{LINKS_TABLE, LinkId};
+use trivet_base::types::{LINKS_TABLE, LinkId};
 
 use super::site::Site;
 use crate::harness::{Cluster, Finished, eventually};

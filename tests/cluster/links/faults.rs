@@ -9,7 +9,7 @@ use rand::rngs::SmallRng;
 use rand::seq::SliceRandom;
 use rand::{RngExt, SeedableRng};
 use rustix::process::Signal;
-use trivet::types::{Row, Timestamp};
+use trivet_base::types::{Row, Timestamp};
 
 use super::receiver::{FAILURES, State};
 use super::records::{Record, assert_same, content, sweeps};

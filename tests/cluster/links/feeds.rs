@@ -7,13 +7,13 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt};
 use serde_json::json;
-use trivet::client::{Client, Connection};
-use trivet::runtime::Clock;
-use trivet::types::{
+use trivet_base::runtime::Clock;
+use trivet_base::types::{
     Action, Claim, FEED_POSITION_BYTES_MAX, FEED_ROWS_MAX, FedRange, Feed, LinkAction, LinkId, Lookup, ReadLevel,
     Reason, Request, Response, Result, ScanBounds, Timestamp, Token, Transaction,
 };
-use trivet::wire::admin::{NewView, SplitPoint};
+use trivet_client::{Client, Connection};
+use trivet_wire::admin::{NewView, SplitPoint};
 
 use super::commands::create_source;
 use crate::harness::{Cluster, HEALTHY_WITHIN, eventually};

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use ring::digest::{SHA256, digest};
 use serde_json::Value;
-use trivet::types::Timestamp;
+use trivet_base::types::Timestamp;
 
 use super::records::Record;
 

@@ -1,6 +1,6 @@
 //! Creating, pausing, sweeping and dropping links, and their effect on their table.
 
-use trivet::types::{Row, Timestamp};
+use trivet_base::types::{Row, Timestamp};
 
 use super::receiver::{BAD_VALUE, SECRET};
 use super::records::Record;

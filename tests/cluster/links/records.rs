@@ -7,7 +7,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use serde_json::Value;
-use trivet::types::{Row, Timestamp};
+use trivet_base::types::{Row, Timestamp};
 
 use crate::harness::now_ms;
 

@@ -6,7 +6,7 @@ use std::process::{Child, Command, Stdio};
 use parking_lot::Mutex;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
-use trivet::types::ScanBounds;
+use trivet_base::types::ScanBounds;
 
 use super::files;
 use super::receiver::{PATH, Receiver, SECRET, State, TOKEN};
@@ -72,7 +72,7 @@ impl Site {
     /// Replaces a file atomically, because a runner may be reading it.
     pub fn write(&self, name: &str, text: &str) {
         let path = self.cluster.root().join(name);
-        let draft = path.with_extension(format!("{:x}", trivet::runtime::random_u64()));
+        let draft = path.with_extension(format!("{:x}", trivet_base::runtime::random_u64()));
         std::fs::write(&draft, text).and_then(|()| std::fs::rename(draft, path)).expect("written");
     }
 
@@ -116,7 +116,7 @@ impl Site {
 
     /// Each call has its own file, so that calls can run at once.
     fn run_on_file(&self, line: &str, definition: &str) -> Finished {
-        let name = format!("links-{:x}.toml", trivet::runtime::random_u64());
+        let name = format!("links-{:x}.toml", trivet_base::runtime::random_u64());
         self.write(&name, definition);
         self.run(&format!("{line} {name}"))
     }

@@ -5,10 +5,10 @@ use std::time::{Duration, Instant};
 use futures::TryStreamExt;
 use futures::future::join_all;
 use serde_json::Value;
-use trivet::client::{Client, Options};
-use trivet::types::{self, Lookup, Reason};
-use trivet::wire::proto::orders::v1::{GetOrderRequest, ListUserOrdersRequest, orders_client::OrdersClient};
-use trivet::wire::proto::v1::{self, ReadLevel, answer::Answer, read_level::Level};
+use trivet_base::types::{self, Lookup, Reason};
+use trivet_client::{Client, Options};
+use trivet_wire::proto::orders::v1::{GetOrderRequest, ListUserOrdersRequest, orders_client::OrdersClient};
+use trivet_wire::proto::v1::{self, ReadLevel, answer::Answer, read_level::Level};
 
 use super::servers::{Engine, Server};
 use super::site::Site;

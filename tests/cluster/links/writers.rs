@@ -10,8 +10,8 @@ use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
-use trivet::client::Table;
-use trivet::types::Row;
+use trivet_base::types::Row;
+use trivet_client::Table;
 
 use crate::harness::{Cluster, HEALTHY_WITHIN, eventually};
 use crate::load::connect;

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use serde_json::Value;
-use trivet::types::Timestamp;
-use trivet::wire::admin::{NewTable, NewView};
 use trivet_backup::{Backups, Credentials, Place};
+use trivet_base::types::Timestamp;
+use trivet_wire::admin::{NewTable, NewView};
 
 use super::pair::{Pair, Region};
 

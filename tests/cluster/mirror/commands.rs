@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use serde_json::json;
-use trivet::types::{FedRange, Feed, MirrorChange};
+use trivet_base::types::{FedRange, Feed, MirrorChange};
 
 use super::pair::{Pair, Region};
 use crate::harness::{Cluster, eventually};

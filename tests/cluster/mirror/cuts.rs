@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::Value;
-use trivet::types::{ReadLevel, ScanBounds, Timestamp};
+use trivet_base::types::{ReadLevel, ScanBounds, Timestamp};
 
 use super::pair::{Region, text};
 

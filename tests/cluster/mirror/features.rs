@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use trivet::types::{LinkId, Reason};
+use trivet_base::types::{LinkId, Reason};
 
 use super::pair::{Pair, Region};
 use crate::harness::{Cluster, eventually};

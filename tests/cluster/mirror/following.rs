@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use rustix::process::Signal;
-use trivet::types::{Action, MirrorReport, MirrorState, Operation, ScanBounds, Write};
+use trivet_base::types::{Action, MirrorReport, MirrorState, Operation, ScanBounds, Write};
 
 use super::pair::{Pair, Region};
 use crate::harness::{Cluster, eventually};
@@ -217,7 +217,7 @@ async fn the_mirror_follows_neither_its_own_cluster_nor_a_new_one_at_the_same_ad
 mod long {
     use std::process::Stdio;
 
-    use trivet::types::Reason;
+    use trivet_base::types::Reason;
 
     use super::*;
 

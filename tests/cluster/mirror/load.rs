@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use tokio::task::JoinSet;
-use trivet::client::Client;
-use trivet::types::Timestamp;
+use trivet_base::types::Timestamp;
+use trivet_client::Client;
 
 use super::cuts::{Cut, assert_same, content};
 use super::pair::{Pair, Region};

@@ -1,7 +1,7 @@
 //! The problems and metrics of a pair, in both clusters.
 
 use serde_json::json;
-use trivet::types::{MirrorChange, MirrorRow};
+use trivet_base::types::{MirrorChange, MirrorRow};
 
 use super::pair::{Pair, Region};
 use crate::harness::eventually;

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use trivet::types::LINKS_TABLE;
+use trivet_base::types::LINKS_TABLE;
 
 use super::pair::{Pair, Region};
 use crate::harness::Cluster;

@@ -9,8 +9,8 @@ use std::time::Duration;
 use futures::{StreamExt, stream};
 use serde_json::Value;
 use tokio_util::sync::CancellationToken;
-use trivet::orders::{Amount, Created, NewOrder, Orders, Submission};
-use trivet::types::Timestamp;
+use trivet_base::types::Timestamp;
+use trivet_client::orders::{Amount, Created, NewOrder, Orders, Submission};
 
 use super::cuts::{Cut, content};
 use super::pair::{Pair, Region};
@@ -61,7 +61,7 @@ async fn checked_orders(region: &Region, prefix: &str, at: Option<Timestamp>) ->
 /// Submits orders until the client has learned of the limit, and writes an order later than its key.
 async fn await_single_writes(region: &Region, orders: &Orders) {
     eventually("an order has a later version than its business key", || async {
-        let cart = format!("probe-{}", trivet::runtime::random_u64());
+        let cart = format!("probe-{}", trivet_base::runtime::random_u64());
         let order = submit(orders, &cart, "first").await.found.version;
         let key = region.client.table("order_keys").get(format!("key/{cart}")).await.expect("read");
         let key = key.body.expect("a business key").timestamp;

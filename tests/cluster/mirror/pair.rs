@@ -5,8 +5,8 @@ use std::process::{Child, Command, Stdio};
 
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
-use trivet::client::Client;
-use trivet::types::ScanBounds;
+use trivet_base::types::ScanBounds;
+use trivet_client::Client;
 
 use crate::harness::{Cluster, Finished, HEALTHY_WITHIN, binary, eventually, finish, wait};
 use crate::load::connect;
@@ -174,7 +174,7 @@ impl Region {
         self.runner = Some(child.expect("trivet starts"));
         eventually("the runner offers its connections", || async {
             let offer = links.get(key.clone()).await.map_err(Some)?.body;
-            offer.filter(|offer| Some(offer) != former.as_ref()).ok_or(None::<trivet::types::Error>)
+            offer.filter(|offer| Some(offer) != former.as_ref()).ok_or(None::<trivet_base::types::Error>)
         })
         .await;
     }

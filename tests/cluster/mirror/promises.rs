@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use trivet::queue::{Acquired, NewJob, Receipt, Take};
-use trivet::types::{Action, ReadLevel, Reason, RequestId, Transaction};
+use trivet_base::types::{Action, ReadLevel, Reason, RequestId, Transaction};
+use trivet_client::queue::{Acquired, NewJob, Receipt, Take};
 
 use super::cuts::{Cut, content};
 use super::pair::{Pair, Region};

@@ -7,13 +7,13 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet::client::{Followed, Table};
-use trivet::types::{
+use trivet_base::types::{
     Action, LINKS_TABLE, Lookup, MirrorChange, MirrorCut, ReadLevel, Reason, RequestId, ScanBounds, ScanRequest,
     Timestamp, Token, Transaction,
 };
-use trivet::wire::admin::{NewTable, NewView};
-use trivet::wire::proto::v1;
+use trivet_client::{Followed, Table};
+use trivet_wire::admin::{NewTable, NewView};
+use trivet_wire::proto::v1;
 
 use self::by_hand::{ByHand, KEYS, document, fails};
 use crate::harness::{Cluster, eventually, fresh_id, get, increment, now_ms, put, refused};

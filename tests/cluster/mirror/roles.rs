@@ -1,6 +1,6 @@
 //! The mirror row of a real cluster. The test takes the steps of the runner and of the peer itself.
 
-use trivet::types::{
+use trivet_base::types::{
     ClusterId, LINKS_TABLE, MirrorChange, MirrorCut, MirrorRole, MirrorRow, MirrorState, Reason, Timestamp,
 };
 

@@ -1,7 +1,7 @@
 //! A pair of clusters with TLS, an authority each, approvals, and the runners that their nodes start.
 
-use trivet::types::Reason;
-use trivet::wire::admin::NewTable;
+use trivet_base::types::Reason;
+use trivet_wire::admin::NewTable;
 
 use crate::harness::{Cluster, Finished, eventually};
 use crate::security::Secured;

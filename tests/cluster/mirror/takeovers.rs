@@ -9,8 +9,8 @@ mod rejoins;
 mod switches;
 
 use serde_json::Value;
-use trivet::runtime::Clock;
-use trivet::types::{MirrorChange, MirrorReport, MirrorRole, MirrorRow};
+use trivet_base::runtime::Clock;
+use trivet_base::types::{MirrorChange, MirrorReport, MirrorRole, MirrorRow};
 use trivet_link::mirror::takeover::{self, Promoted, Rejoined};
 
 use super::pair::Region;
@@ -66,7 +66,7 @@ async fn promote(mirror: &Region) -> Promoted {
     Box::pin(takeover::promote(&mirror.client, &Clock::system())).await.expect("promoted")
 }
 
-async fn rejoin(old: &Region, new: &Region, file: &str) -> trivet::types::Result<Rejoined> {
+async fn rejoin(old: &Region, new: &Region, file: &str) -> trivet_base::types::Result<Rejoined> {
     let rejoined = takeover::rejoin(&old.client, Some(&new.client), &old.cluster.root().join(file)).await?;
     assert_eq!(report(old).await.row.role, MirrorRole::Mirror);
     Ok(rejoined)

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
 use serde_json::{Value, json};
-use trivet::types::ProblemCode;
+use trivet_base::types::ProblemCode;
 
 use crate::harness::{Cluster, Finished, put};
 

@@ -2,10 +2,10 @@
 
 use prost::Message;
 use serde_json::{Value, json};
-use trivet::client::{Admin, login};
-use trivet::types::Reason;
-use trivet::wire::access::LoginRequest;
-use trivet::wire::proto::v1::{self, apply_client::ApplyClient, table_client::TableClient};
+use trivet_base::types::Reason;
+use trivet_client::{Admin, login};
+use trivet_wire::access::LoginRequest;
+use trivet_wire::proto::v1::{self, apply_client::ApplyClient, table_client::TableClient};
 
 use super::model::view;
 use super::{PASSWORD, Secured};

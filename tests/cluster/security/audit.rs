@@ -1,7 +1,7 @@
 //! The audit log.
 
 use serde_json::{Value, json};
-use trivet::wire::proto::queue::v1::{PutRequest, queue_client::QueueClient};
+use trivet_wire::proto::queue::v1::{PutRequest, queue_client::QueueClient};
 
 use super::{PASSWORD, Secured};
 

@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use tokio::io::AsyncReadExt;
-use trivet::client::{Client, Options, Tls};
-use trivet::wire::pem::{Pem, provider};
+use trivet_client::{Client, Options, Tls};
+use trivet_wire::pem::{Pem, provider};
 
 use super::Secured;
 use crate::harness::{Cluster, client_options, eventually, finish};

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
-use trivet::wire::proto::orders::v1::TransitionRequest;
-use trivet::wire::proto::orders::v1::orders_client::OrdersClient;
-use trivet::wire::proto::v1::RequestId;
-use trivet::wire::proto::v1::kv_client::KvClient;
+use trivet_wire::proto::orders::v1::TransitionRequest;
+use trivet_wire::proto::orders::v1::orders_client::OrdersClient;
+use trivet_wire::proto::v1::RequestId;
+use trivet_wire::proto::v1::kv_client::KvClient;
 
 use super::Secured;
 use super::approvals::log_in;

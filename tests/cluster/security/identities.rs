@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use futures::StreamExt;
-use trivet::queue::NewJob;
-use trivet::types::Reason;
-use trivet::wire::proto::queue::v1::{
+use trivet_base::types::Reason;
+use trivet_client::queue::NewJob;
+use trivet_wire::proto::queue::v1::{
     AcquireRequest, ListRequest, ReceiveRequest, TakeRequest, leases_client::LeasesClient, queue_client::QueueClient,
 };
-use trivet::wire::proto::v1::{Call, ChangesRequest, PipelineRequest, answer, call, kv_client::KvClient};
+use trivet_wire::proto::v1::{Call, ChangesRequest, PipelineRequest, answer, call, kv_client::KvClient};
 
 use super::{PASSWORD, Secured};
 use crate::harness::{Cluster, Node, eventually};
@@ -91,7 +91,7 @@ async fn a_caller_sees_only_its_tables_and_loses_open_streams_with_its_token() {
     cluster.run("--ca ca --token-file nightly backup backups").ok();
 
     let mut kv = KvClient::new(cluster.channel(2, &token).await);
-    let bounds = Some(trivet::wire::proto::v1::changes_request::Bounds::Prefix("eu/".into()));
+    let bounds = Some(trivet_wire::proto::v1::changes_request::Bounds::Prefix("eu/".into()));
     let mut changes =
         kv.changes(ChangesRequest { table: "orders".into(), bounds, ..Default::default() }).await.expect("allowed");
     client.table("orders").get("eu/1").await.expect("allowed");

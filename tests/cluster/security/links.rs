@@ -1,7 +1,7 @@
 //! Which links a caller sees, and what the audit log records about them.
 
 use serde_json::json;
-use trivet::types::{Link, LinkAction};
+use trivet_base::types::{Link, LinkAction};
 
 use super::Secured;
 

@@ -10,8 +10,8 @@ use tonic::codegen::http;
 use tonic::transport::Endpoint;
 use tonic::{Code, Status};
 use tower::ServiceExt;
-use trivet::wire::proto::v1::{PipelineResponse, answer::Answer};
-use trivet::wire::{Channel, Credentials, Tls};
+use trivet_wire::proto::v1::{PipelineResponse, answer::Answer};
+use trivet_wire::{Channel, Credentials, Tls};
 
 use super::Secured;
 use super::model::{BUILT_IN, CREATED, calls, covers, view};
@@ -52,7 +52,7 @@ const DATA_ROUTES: &[(&str, &str, &str, &str)] = &[
 fn http_requests() -> BTreeSet<(String, String, String)> {
     let mut all = BTreeSet::new();
     all.extend(PATHS.iter().map(|&(request, needs)| (request.to_owned(), String::new(), needs.to_owned())));
-    for path in trivet::console::ROUTES {
+    for path in trivet_server::console::ROUTES {
         let needs = if path.starts_with("/console") { "tls" } else { "monitor" };
         all.insert((format!("GET {path}"), String::new(), needs.to_owned()));
     }
@@ -66,12 +66,12 @@ fn http_requests() -> BTreeSet<(String, String, String)> {
         })
         .collect()
     };
-    for &(path, method) in trivet::console::CALLS {
+    for &(path, method) in trivet_server::console::CALLS {
         let requests = of_method(path, method, "monitor, ");
         assert!(!requests.is_empty(), "the console calls {method}: decide on it in model.rs");
         all.extend(requests);
     }
-    for (verb, path) in trivet::server::rest::routes() {
+    for (verb, path) in trivet_server::rest::routes() {
         let mut requests = of_method(path, path, "");
         for &(route, query, body, needs) in DATA_ROUTES.iter().filter(|route| route.0 == format!("{verb} {path}")) {
             // A stream does not end, and the other bodies do not matter.
@@ -202,7 +202,7 @@ fn stored_state(cluster: &Secured) -> Vec<String> {
 #[test]
 fn the_model_has_a_decision_for_every_method() {
     let sets = [
-        trivet::wire::proto::ALL_DESCRIPTORS,
+        trivet_wire::proto::ALL_DESCRIPTORS,
         tonic_health::pb::FILE_DESCRIPTOR_SET,
         tonic_reflection::pb::v1::FILE_DESCRIPTOR_SET,
         tonic_reflection::pb::v1alpha::FILE_DESCRIPTOR_SET,

@@ -20,9 +20,9 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio_util::either::Either;
 use tonic::transport::Endpoint;
-use trivet::client::{AccessToken, Client, Options, Tls};
-use trivet::wire::pem::{Pem, provider};
-use trivet::wire::{Channel, Credentials};
+use trivet_client::{AccessToken, Client, Options, Tls};
+use trivet_wire::pem::{Pem, provider};
+use trivet_wire::{Channel, Credentials};
 
 use crate::harness::{Cluster, Finished, client_options, command_line, finish};
 

@@ -4,10 +4,10 @@
 //! call changes nothing that another call depends on.
 
 use prost::Message;
-use trivet::types::{LinkId, MirrorChange};
-use trivet::wire::proto::orders::v1 as orders;
-use trivet::wire::proto::queue::v1 as queue;
-use trivet::wire::proto::v1::*;
+use trivet_base::types::{LinkId, MirrorChange};
+use trivet_wire::proto::orders::v1 as orders;
+use trivet_wire::proto::queue::v1 as queue;
+use trivet_wire::proto::v1::*;
 
 use crate::harness::{batch, fresh_id, get, if_absent, increment, put, set};
 

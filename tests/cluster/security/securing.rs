@@ -1,6 +1,6 @@
 //! An open cluster becomes a secure one under load.
 
-use trivet::wire::proto::internal::{AskRequest, peer_client::PeerClient};
+use trivet_wire::proto::internal::{AskRequest, peer_client::PeerClient};
 
 use super::Secured;
 use crate::harness::{Cluster, eventually};

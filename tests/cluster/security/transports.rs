@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use tonic::Status;
 use tonic::codegen::http;
 use tower::ServiceExt;
-use trivet::wire::Channel;
+use trivet_wire::Channel;
 
 use super::Secured;
 use super::model::{calls, view};
@@ -16,7 +16,7 @@ use crate::harness::{eventually, reason};
 /// The public unary method with this path.
 pub fn unary(path: &str) -> Option<MethodDescriptor> {
     static POOL: std::sync::LazyLock<DescriptorPool> =
-        std::sync::LazyLock::new(|| DescriptorPool::decode(trivet::wire::proto::DESCRIPTORS).expect("descriptors"));
+        std::sync::LazyLock::new(|| DescriptorPool::decode(trivet_wire::proto::DESCRIPTORS).expect("descriptors"));
     let (service, name) = path[1..].split_once('/')?;
     let method = POOL.get_service_by_name(service)?.methods().find(|method| method.name() == name);
     method.filter(|method| !method.is_client_streaming() && !method.is_server_streaming())

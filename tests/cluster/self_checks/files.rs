@@ -1,6 +1,6 @@
 //! Table files that do not match their checksums.
 
-use trivet::storage::{Engine, Options, Rocks};
+use trivet_storage::{Engine, Options, Rocks};
 
 use super::{check_often, gets_a_new_store, reports, run};
 use crate::harness::{Cluster, Entry, eventually, put};

@@ -4,8 +4,8 @@ mod files;
 mod long;
 mod rows;
 
-use trivet::storage::{Batch, Engine, Family, Options, Reader, Rocks};
-use trivet::wire::proto::v1::StatusRequest;
+use trivet_storage::{Batch, Engine, Family, Options, Reader, Rocks};
+use trivet_wire::proto::v1::StatusRequest;
 
 use crate::harness::{Cluster, eventually};
 

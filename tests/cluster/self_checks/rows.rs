@@ -1,6 +1,6 @@
 //! Rows that differ between replicas, although their files are intact.
 
-use trivet::wire::proto::v1::TransferLeaderRequest;
+use trivet_wire::proto::v1::TransferLeaderRequest;
 
 use super::{DAMAGE_FOUND, REPAIRS, check_often, flip_in_rows, reaches, reports, run, total};
 use crate::harness::{Cluster, eventually, get_any, put};

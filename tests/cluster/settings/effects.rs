@@ -6,9 +6,9 @@ use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 use tokio::net::TcpListener;
 use tokio::task::JoinSet;
-use trivet::wire::proto::v1::rule_client::RuleClient;
-use trivet::wire::proto::v1::settings_client::SettingsClient;
-use trivet::wire::proto::v1::{ChangeSettingsRequest, SwitchesRequest};
+use trivet_wire::proto::v1::rule_client::RuleClient;
+use trivet_wire::proto::v1::settings_client::SettingsClient;
+use trivet_wire::proto::v1::{ChangeSettingsRequest, SwitchesRequest};
 
 use super::{change, configured, logged};
 use crate::harness::{Cluster, eventually, get, http, put};

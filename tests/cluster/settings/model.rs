@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
-use trivet::client::Admin;
-use trivet::types::Reason;
-use trivet::wire::admin::{NodeSetting, Setting, SettingsChange};
+use trivet_base::types::Reason;
+use trivet_client::Admin;
+use trivet_wire::admin::{NodeSetting, Setting, SettingsChange};
 
 use crate::harness::{Cluster, eventually};
 use crate::load::connect;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use trivet::client::Client;
+use trivet_client::Client;
 
 use super::{ASKED_SHARDS, LOCAL_READS, NOTICES, create_table_with_view, listed, name_in, row_of};
 use crate::harness::{Cluster, eventually};

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use trivet::types::{NodeId, ShardId};
+use trivet_base::types::{NodeId, ShardId};
 
 use super::{create_table_with_view, create_view, hosts_of, listed, name_in, row_of, shards_in_order};
 use crate::harness::{Cluster, eventually};

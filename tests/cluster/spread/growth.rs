@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use trivet::types::ScanBounds;
+use trivet_base::types::ScanBounds;
 
 use super::{LOCAL_READS, NOTICES, order_groups};
 use crate::harness::{Cluster, HEALTHY_WITHIN, eventually};

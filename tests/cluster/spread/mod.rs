@@ -9,10 +9,10 @@ mod recovery;
 use std::collections::BTreeSet;
 
 use futures::future::join_all;
-use trivet::client::Client;
-use trivet::keyspace::slot;
-use trivet::types::{NodeId, ScanBounds, ShardId};
-use trivet::wire::proto::v1::ShardInfo;
+use trivet_base::keyspace::slot;
+use trivet_base::types::{NodeId, ScanBounds, ShardId};
+use trivet_client::Client;
+use trivet_wire::proto::v1::ShardInfo;
 
 use crate::harness::{Cluster, eventually};
 use crate::load::connect;
@@ -49,7 +49,7 @@ pub fn row_of(user: &str) -> String {
 }
 
 /// The number of rows in a fresh list of `by_user`.
-pub async fn listed(client: &Client, user: &str) -> trivet::types::Result<usize> {
+pub async fn listed(client: &Client, user: &str) -> trivet_base::types::Result<usize> {
     Ok(client.table("by_user").scan(ScanBounds::Tag(user.to_owned().into())).collect().await?.len())
 }
 

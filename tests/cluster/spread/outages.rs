@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use trivet::client::Client;
-use trivet::orders::schema::VIEWS;
-use trivet::orders::{Orders, Status, key_for};
-use trivet::types::{ReadLevel, Reason, ShardId};
-use trivet::wire::proto::v1::kv_client::KvClient;
-use trivet::wire::proto::v1::{self, GetRequest, read_level};
+use trivet_base::types::{ReadLevel, Reason, ShardId};
+use trivet_client::Client;
+use trivet_client::orders::schema::VIEWS;
+use trivet_client::orders::{Orders, Status, key_for};
+use trivet_wire::proto::v1::kv_client::KvClient;
+use trivet_wire::proto::v1::{self, GetRequest, read_level};
 
 use super::{ASKED_SHARDS, create_view, name_in, order_groups, place};
 use crate::harness::{Cluster, eventually, get, with_long_deadline};

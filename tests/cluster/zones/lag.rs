@@ -42,7 +42,7 @@ async fn every_check_before_a_restart_waits_for_a_node_that_needs_a_snapshot() {
     assert_eq!(cluster.stop(3), 0);
 
     let table = connect(&cluster).await.table("t").within(crate::harness::DEADLINE);
-    let value: Vec<u8> = (0..125_000).flat_map(|_| trivet::runtime::random_u64().to_le_bytes()).collect();
+    let value: Vec<u8> = (0..125_000).flat_map(|_| trivet_base::runtime::random_u64().to_le_bytes()).collect();
     for key in 0..MEGABYTES {
         table.put(key.to_string(), value.clone()).await.expect("written");
     }

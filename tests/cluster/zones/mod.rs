@@ -5,7 +5,7 @@ mod lag;
 mod long;
 mod service;
 
-use trivet::client::Client;
+use trivet_client::Client;
 
 use crate::harness::{Cluster, eventually, http};
 use crate::link_nodes::run;

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use tonic_health::pb::health_client::HealthClient;
 use tonic_health::pb::{HealthCheckRequest, health_check_response::ServingStatus};
-use trivet::client::Client;
-use trivet::types::ReadLevel;
+use trivet_base::types::ReadLevel;
+use trivet_client::Client;
 
 use super::{leaders, readiness, says, started, unstarted};
 use crate::harness::{eventually, http};

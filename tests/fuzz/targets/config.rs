@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 use libfuzzer_sys::fuzz_target;
-use trivet::server::{Config, ConfigError, Flags, load, print};
+use trivet_server::{Config, ConfigError, Flags, load, print};
 
 /// Memory that every input may use, whatever its length. Even a short filter of log levels is compiled to automata.
 const CONSTANT: usize = 16 << 20;

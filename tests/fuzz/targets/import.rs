@@ -19,7 +19,7 @@ use flate2::write::GzEncoder;
 use libfuzzer_sys::fuzz_target;
 use serde_json::value::RawValue;
 use serde_json::{Map, Value};
-use trivet::types::Template;
+use trivet_base::types::Template;
 use trivet_cli::common::text;
 use trivet_cli::import::cell::Mark;
 use trivet_cli::import::rows::{Format, Row, Rows, Shape};

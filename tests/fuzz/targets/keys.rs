@@ -11,10 +11,12 @@ mod support;
 use bytes::Bytes;
 use libfuzzer_sys::fuzz_target;
 use support::Pieces;
-use trivet::catalog::RowKey;
-use trivet::keyspace::{Layout, ScanCursor, ShardMap, prefix_end, side, slot, tag, version};
-use trivet::storage::log_keys;
-use trivet::types::{Partitioning, Reason, RequestId, ScanBounds, ShardDescriptor, ShardId, Slot, TableId, Timestamp};
+use trivet_base::catalog::RowKey;
+use trivet_base::keyspace::{Layout, ScanCursor, ShardMap, prefix_end, side, slot, tag, version};
+use trivet_base::types::{
+    Partitioning, Reason, RequestId, ScanBounds, ShardDescriptor, ShardId, Slot, TableId, Timestamp,
+};
+use trivet_storage::log_keys;
 
 fuzz_target!(|data: &[u8]| support::with_memory_limit(data, 1 << 20, check));
 

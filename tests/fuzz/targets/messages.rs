@@ -15,14 +15,14 @@ use libfuzzer_sys::fuzz_target;
 use prost::Message;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use trivet::keyspace::{Layout, ShardMap};
-use trivet::node;
-use trivet::peers::ask;
-use trivet::raft::{Kind, carries_entries};
-use trivet::types::{Action, Error, Limits, Request, Response, ScanBounds, TableId, Test};
-use trivet::wire::admin::{ChecksumReport, ClusterStatus, NewTable, NodeDetails, ShardDetails, TableDetails, Topology};
-use trivet::wire::proto::{internal, v1};
-use trivet::wire::{self, Question};
+use trivet_base::keyspace::{Layout, ShardMap};
+use trivet_base::types::{Action, Error, Limits, Request, Response, ScanBounds, TableId, Test};
+use trivet_node as node;
+use trivet_node::peers::ask;
+use trivet_raft::{Kind, carries_entries};
+use trivet_wire::admin::{ChecksumReport, ClusterStatus, NewTable, NodeDetails, ShardDetails, TableDetails, Topology};
+use trivet_wire::proto::{internal, v1};
+use trivet_wire::{self as wire, Question};
 
 fuzz_target!(|data: &[u8]| support::with_memory_limit(data, 1 << 20, check));
 
@@ -350,7 +350,7 @@ fn frames(bytes: &[u8]) {
             let carries = carries_entries(kind, &frame.payload);
             assert!(!carries || kind == Kind::Append);
         }
-        trivet::fuzzing::raft(&frame.payload);
+        trivet_raft::fuzz::check(&frame.payload);
     }
 }
 

@@ -14,8 +14,8 @@ use bytes::Bytes;
 use libfuzzer_sys::fuzz_target;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use trivet::catalog::{ClusterRow, Counter, Directory, NodeRow, RowKey, decode_row, encode_row};
-use trivet::types::{NodeId, Reason, ShardDescriptor, ShardId, TableDescriptor, TableId, Timestamp};
+use trivet_base::catalog::{ClusterRow, Counter, Directory, NodeRow, RowKey, decode_row, encode_row};
+use trivet_base::types::{NodeId, Reason, ShardDescriptor, ShardId, TableDescriptor, TableId, Timestamp};
 
 fuzz_target!(|data: &[u8]| support::with_memory_limit(data, 1 << 20, check));
 

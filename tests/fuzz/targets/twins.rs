@@ -16,10 +16,10 @@ use std::sync::{Arc, Mutex};
 use bytes::Bytes;
 use libfuzzer_sys::fuzz_target;
 use support::Pieces;
-use trivet::keyspace::{Layout, version as stored};
-use trivet::storage::mvcc::{self, ScanLimits, Version};
-use trivet::storage::{Batch, Engine, Family, Lookup, Memory, Options, Reader, Rocks, Tier, log_keys};
-use trivet::types::{Partitioning, ShardId, TableId, Timestamp};
+use trivet_base::keyspace::{Layout, version as stored};
+use trivet_base::types::{Partitioning, ShardId, TableId, Timestamp};
+use trivet_storage::mvcc::{self, ScanLimits, Version};
+use trivet_storage::{Batch, Engine, Family, Lookup, Memory, Options, Reader, Rocks, Tier, log_keys};
 
 /// Maximum number of steps in one input. At most [`SLOW_STEPS_MAX`] of them are slow steps, which write or read files
 /// of the store.

@@ -16,10 +16,10 @@ use std::ops::Bound;
 
 use bytes::Bytes;
 use libfuzzer_sys::fuzz_target;
-use trivet::projection::{
+use trivet_base::types::{Edition, Reason, Result};
+use trivet_projection::{
     Definition, Effect, Members, Projector, Recompute, VIEW_KEY_BYTES_MAX, apply, coalesce, hides,
 };
-use trivet::types::{Edition, Reason, Result};
 
 /// Memory that every input may use, whatever its length. Expressions become trees, and a document is parsed to several
 /// forms.

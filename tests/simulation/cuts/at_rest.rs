@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use trivet::runtime::sleep;
-use trivet::types::Timestamp;
+use trivet_base::runtime::sleep;
+use trivet_base::types::Timestamp;
 
 use super::stage::Actor;
 use crate::view_admin::RETRY_PAUSE;

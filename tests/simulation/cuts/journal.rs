@@ -5,9 +5,9 @@ use std::ops::Range;
 
 use bytes::Bytes;
 use serde_json::Value;
-use trivet::keyspace::Layout;
-use trivet::types::{Header, ReadLevel, ScanRequest, ShardId, TableId, Timestamp};
+use trivet_base::keyspace::Layout;
 use trivet_base::types::ViewCut;
+use trivet_base::types::{Header, ReadLevel, ScanRequest, ShardId, TableId, Timestamp};
 
 use super::ShopView;
 

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use serde_json::Value;
-use trivet::keyspace::{Layout, ScanCursor};
-use trivet::types::{ReadLevel, Role, ScanBounds, ScanRequest, TableId, Timestamp};
+use trivet_base::keyspace::{Layout, ScanCursor};
 use trivet_base::types::ViewCut;
+use trivet_base::types::{ReadLevel, Role, ScanBounds, ScanRequest, TableId, Timestamp};
 
 use super::journal::{Commit, Journal, Selection, ViewAnswer};
 use super::naive::{Documents, Tables};

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet::runtime::{sleep, spawn};
-use trivet::shard::{Repair, ViewCommand};
-use trivet::types::{Error, Reason, Result, Slot, Timestamp};
-use trivet::wire::admin::{HISTORY_MS_DEFAULT, SplitPoint};
+use trivet_base::runtime::{sleep, spawn};
+use trivet_base::types::{Error, Reason, Result, Slot, Timestamp};
+use trivet_shard::{Repair, ViewCommand};
+use trivet_wire::admin::{HISTORY_MS_DEFAULT, SplitPoint};
 
 use super::ShopView;
 use super::stage::Actor;

@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet::runtime::{Clock, sleep};
-use trivet::types::{
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::types::{
     Answer, Error, Kind, Lookup, Page, Read, ReadLevel, Reason, Request, Response, Result, ScanBounds, ScanRequest,
     Timestamp, Token,
 };

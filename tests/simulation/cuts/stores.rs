@@ -6,15 +6,15 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use serde_json::Value;
-use trivet::catalog::TableEntry;
-use trivet::keyspace::version;
-use trivet::node::Node;
-use trivet::shard::Shard;
-use trivet::storage::mvcc::{self, Version};
-use trivet::storage::{Family, Reader};
-use trivet::types::{TableId, Timestamp};
+use trivet_base::catalog::TableEntry;
+use trivet_base::keyspace::version;
+use trivet_base::types::{TableId, Timestamp};
+use trivet_node::Node;
 use trivet_projection::CUT_KEY;
+use trivet_shard::Shard;
 use trivet_shard::decode_cut;
+use trivet_storage::mvcc::{self, Version};
+use trivet_storage::{Family, Reader};
 
 use super::stage::Actor;
 use super::{key_of, size_of_table};

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use trivet::runtime::sleep;
-use trivet::types::{Action, Result, Transaction};
+use trivet_base::runtime::sleep;
+use trivet_base::types::{Action, Result, Transaction};
 
 use super::journal::Commit;
 use super::stage::Actor;

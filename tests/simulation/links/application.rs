@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::time::Duration;
 
-use trivet::runtime::sleep;
+use trivet_base::runtime::sleep;
 
 use super::LinkPlan;
 use super::databases::{Change, Commit, Defect, IDS, MOVING, Order, PLACES, Place, SETTLED, Shared, UNLOGGED, USERS};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
-use trivet::types::Row;
+use trivet_base::types::Row;
 
 use super::databases::{Databases, Place, SETTLED, USERS};
 use super::{ECHO, FED, LinkPlan, WHOLE, judge};

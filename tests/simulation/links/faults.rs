@@ -6,10 +6,10 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use trivet::client::{Client, Options};
-use trivet::runtime::simulation::Scope;
-use trivet::runtime::{Clock, sleep};
-use trivet::types::{FedRange, Feed, LinkId};
+use trivet_base::runtime::simulation::Scope;
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::types::{FedRange, Feed, LinkId};
+use trivet_client::{Client, Options};
 use trivet_link::{Connections, Runner};
 
 use super::source::Modelled;

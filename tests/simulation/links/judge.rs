@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use serde_json::{Value, json};
-use trivet::types::{Row, Verification};
+use trivet_base::types::{Row, Verification};
 use trivet_link::DeadLetter;
 
 use super::databases::{Databases, Defect, IDS, Order, PLACES, Place, key_of};

@@ -31,7 +31,7 @@ pub mod stage;
 
 use std::time::Duration;
 
-use trivet::types::{Link, LinkAction};
+use trivet_base::types::{Link, LinkAction};
 
 pub use self::faults::LinkFault;
 use crate::driver::{self, Batch};

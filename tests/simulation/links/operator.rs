@@ -3,9 +3,9 @@
 use std::convert::Infallible;
 use std::time::Duration;
 
-use trivet::client::Client;
-use trivet::runtime::sleep;
-use trivet::types::{LinkAction, LinkReport, LinkState, Result, Verification};
+use trivet_base::runtime::sleep;
+use trivet_base::types::{LinkAction, LinkReport, LinkState, Result, Verification};
+use trivet_client::Client;
 
 use super::databases::Shared;
 use super::{ECHO, FED, LINK, LinkPlan, definition, judge};

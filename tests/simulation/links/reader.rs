@@ -3,9 +3,9 @@
 use std::convert::Infallible;
 use std::time::Duration;
 
-use trivet::client::Connection;
-use trivet::runtime::{Clock, sleep};
-use trivet::types::{Header, Read, ReadLevel, Request, Response, Role, ScanBounds, ScanRequest, Timestamp, Token};
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::types::{Header, Read, ReadLevel, Request, Response, Role, ScanBounds, ScanRequest, Timestamp, Token};
+use trivet_client::Connection;
 
 use super::databases::{MOVING, Shared, USERS, key_of};
 use super::{BY_USER, ECHO, FED, LinkPlan, WHOLE, cuts, judge};

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use trivet::runtime::sleep;
+use trivet_base::runtime::sleep;
 use trivet_link::Failure;
 use trivet_link::source::{
     CHUNK_ROWS_MAX, Call, Chunk, Cursor, Event, EventKind, Found, Log, Point, Reference, Schema, Scope, Shape, Source,

@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
-use trivet::client::{Client, Connection};
-use trivet::runtime::simulation::Scope;
-use trivet::runtime::{Clock, Task, sleep, timeout};
-use trivet::types::{LinkAction, LinkId, Reason, ScanBounds};
-use trivet::wire::admin::{NewTable, NewView};
+use trivet_base::runtime::simulation::Scope;
+use trivet_base::runtime::{Clock, Task, sleep, timeout};
+use trivet_base::types::{LinkAction, LinkId, Reason, ScanBounds};
+use trivet_client::{Client, Connection};
 use trivet_link::dead_letters;
+use trivet_wire::admin::{NewTable, NewView};
 
 use super::application::Application;
 use super::databases::{IDS, MOVING, Shared, USERS, key_of};

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use trivet::runtime::sleep;
-use trivet::storage::mvcc;
-use trivet::types::{Error, ReadLevel, Result as Answered, Timestamp};
 use trivet_base::keyspace::SlotRange;
+use trivet_base::runtime::sleep;
+use trivet_base::types::{Error, ReadLevel, Result as Answered, Timestamp};
+use trivet_storage::mvcc;
 
 use super::judge::OrderVersions;
 use super::schema::{ORDERS, PAYMENTS, PEOPLE, all_keys};

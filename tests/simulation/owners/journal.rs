@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde_json::Value;
-use trivet::types::{Action, ReadLevel, Timestamp};
+use trivet_base::types::{Action, ReadLevel, Timestamp};
 
 use super::schema::{OrderView, Person};
 use crate::views::Fate;

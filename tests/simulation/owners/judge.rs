@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use serde_json::Value;
-use trivet::storage::mvcc::Version;
-use trivet::types::{Action, ReadLevel, Timestamp};
+use trivet_base::types::{Action, ReadLevel, Timestamp};
+use trivet_storage::mvcc::Version;
 
 use super::journal::{Journal, OrderCalls, OrderWrite, PartitionAnswer};
 use super::schema::OrderView;

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use trivet::runtime::sleep;
-use trivet::types::Reason;
-use trivet::wire::admin::{HISTORY_MS_DEFAULT, NewView};
+use trivet_base::runtime::sleep;
+use trivet_base::types::Reason;
+use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewView};
 
 use super::schema::{BUYER, ORDERS, OrderView, SELLER};
 use super::stage::OwnerActor;

@@ -1,7 +1,7 @@
 //! The people, the keys of their orders, and the views.
 
 use serde_json::{Value, json};
-use trivet::keyspace::beside;
+use trivet_base::keyspace::beside;
 
 use super::OwnerPlan;
 

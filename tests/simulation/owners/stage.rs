@@ -6,11 +6,11 @@ use std::time::Duration;
 use futures::future::join_all;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
-use trivet::client::{Client, Connection, Options};
-use trivet::runtime::simulation::Scope;
-use trivet::runtime::{Clock, sleep, spawn};
-use trivet::types::Reason;
-use trivet::wire::admin::NewTable;
+use trivet_base::runtime::simulation::Scope;
+use trivet_base::runtime::{Clock, sleep, spawn};
+use trivet_base::types::Reason;
+use trivet_client::{Client, Connection, Options};
+use trivet_wire::admin::NewTable;
 
 use super::journal::Journal;
 use super::schema::{BUYER, ORDERS, PAYMENTS};

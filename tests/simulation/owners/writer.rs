@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde_json::json;
-use trivet::runtime::{sleep, timeout};
-use trivet::types::{
+use trivet_base::runtime::{sleep, timeout};
+use trivet_base::types::{
     Action, Answer, FieldChange, FieldEdit, Kind, Operation, Outcome, Reason, Result, Transaction, Write,
 };
 

@@ -3,9 +3,11 @@
 use std::time::Duration;
 
 use futures::future::try_join_all;
-use trivet::client::Client;
-use trivet::runtime::sleep;
-use trivet::types::{Error, MirrorRole, ReadLevel, Result as Answered, Row, ScanRequest, TableDescriptor, Timestamp};
+use trivet_base::runtime::sleep;
+use trivet_base::types::{
+    Error, MirrorRole, ReadLevel, Result as Answered, Row, ScanRequest, TableDescriptor, Timestamp,
+};
+use trivet_client::Client;
 
 use super::SALES;
 use super::journal::{Audit, Moment, PurchaseId, Region, Rows};

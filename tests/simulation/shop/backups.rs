@@ -2,14 +2,14 @@
 
 use std::cell::Cell;
 
-use trivet::client::{Client, Options};
-use trivet::runtime::simulation::{DiskPace, Scope};
-use trivet::types::{
-    Error, LINKS_TABLE, MirrorCut, ReadLevel, Reason, Result as Answered, Timestamp, is_mirrored, no_mirror,
-};
 use trivet_backup::{
     Backup, BackupError, BackupOptions, BackupReader, Cause, Meter, Place, PrivateKeys, Restore, RestoreRequest, take,
 };
+use trivet_base::runtime::simulation::{DiskPace, Scope};
+use trivet_base::types::{
+    Error, LINKS_TABLE, MirrorCut, ReadLevel, Reason, Result as Answered, Timestamp, is_mirrored, no_mirror,
+};
+use trivet_client::{Client, Options};
 
 use super::journal::{Audit, Moment, Region, Tables};
 use super::operator::ShopOperator;

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use trivet::client::Connection;
-use trivet::runtime::{Clock, sleep};
-use trivet::types::{
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::types::{
     Action, Condition, Operation, Read, ReadLevel, Reason, Request, RequestId, Response, Result as Answered, Test,
     Transaction,
 };
+use trivet_client::Connection;
 
 use super::auditor::number;
 use super::journal::{Purchase, PurchaseId, Region};

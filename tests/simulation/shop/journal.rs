@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trivet::types::{MirrorCut, MirrorRow, RequestId, Timestamp};
+use trivet_base::types::{MirrorCut, MirrorRow, RequestId, Timestamp};
 
 /// The index of a cluster. Region 0 is the first primary.
 pub type Region = usize;

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trivet::types::Timestamp;
+use trivet_base::types::Timestamp;
 
 use super::journal::{Audit, Journal, Moment, NameChange, PurchaseId, Region, Rows};
 use super::{HEAD, SALES, STOCK};

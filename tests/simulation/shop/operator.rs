@@ -5,8 +5,8 @@ use std::future::poll_fn;
 use std::time::Duration;
 
 use tempfile::TempDir;
-use trivet::client::{Client, Options};
-use trivet::runtime::{sleep, timeout};
+use trivet_base::runtime::{sleep, timeout};
+use trivet_client::{Client, Options};
 
 use super::Chore;
 use super::backups::Archive;

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use trivet::runtime::timeout;
-use trivet::types::Reason;
-use trivet::wire::admin::NewTable;
+use trivet_base::runtime::timeout;
+use trivet_base::types::Reason;
+use trivet_wire::admin::NewTable;
 
 use super::stage::{Shop, now_ms};
 use crate::entropy::Random;

@@ -5,9 +5,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use trivet::client::Options;
-use trivet::runtime::simulation::Scope;
-use trivet::runtime::{Clock, sleep};
+use trivet_base::runtime::simulation::Scope;
+use trivet_base::runtime::{Clock, sleep};
+use trivet_client::Options;
 use trivet_link::source::{self, Call, Source, Sources};
 use trivet_link::{Connections, Runner};
 

@@ -6,11 +6,11 @@ use std::time::Duration;
 use futures::future::{join_all, select_all, try_join_all};
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
-use trivet::client::{Client, Options};
-use trivet::runtime::simulation::Scope;
-use trivet::runtime::{Clock, Task, sleep, spawn};
-use trivet::types::{Error, MIRROR_HOLD_MS_DEFAULT, Reason, Result as Answered};
-use trivet::wire::admin::NewTable;
+use trivet_base::runtime::simulation::Scope;
+use trivet_base::runtime::{Clock, Task, sleep, spawn};
+use trivet_base::types::{Error, MIRROR_HOLD_MS_DEFAULT, Reason, Result as Answered};
+use trivet_client::{Client, Options};
+use trivet_wire::admin::NewTable;
 
 use super::backups::Archive;
 use super::buyer::Buyer;

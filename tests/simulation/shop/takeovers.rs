@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use serde_json::Value;
-use trivet::client::Client;
-use trivet::runtime::{Clock, sleep, timeout};
-use trivet::types::{Error, MirrorChange, MirrorReport, MirrorRole, Result as Answered, no_mirror};
+use trivet_base::runtime::{Clock, sleep, timeout};
+use trivet_base::types::{Error, MirrorChange, MirrorReport, MirrorRole, Result as Answered, no_mirror};
+use trivet_client::Client;
 use trivet_link::mirror::takeover;
 
 use super::auditor::number;

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use trivet::node::Node;
-use trivet::runtime::lead_of;
-use trivet::shard::transactions::{Attempt, TransactionStep};
-use trivet::shard::{Command, Shard};
+use trivet_base::runtime::lead_of;
+use trivet_node::Node;
+use trivet_shard::transactions::{Attempt, TransactionStep};
+use trivet_shard::{Command, Shard};
 
 use super::{COUNTERS, TABLES};
 use crate::cluster::{Cluster, Member};

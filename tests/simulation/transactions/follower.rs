@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use trivet::runtime::{Clock, sleep};
-use trivet::types::{Answer, ChangesRequest, Kind, Request, Response, Timestamp};
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::types::{Answer, ChangesRequest, Kind, Request, Response, Timestamp};
 
 use super::writer::Caller;
 use super::{ChangesReading, micros};

@@ -10,7 +10,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trivet::types::{Action, Outcome, ReadLevel, Timestamp, Versioned};
+use trivet_base::types::{Action, Outcome, ReadLevel, Timestamp, Versioned};
 
 use super::naive::{self, Made};
 use super::{Call, ChangesReading, DROPPED, Fate, History, Key, Reading, Snapshot, Versions, ViewReading, micros};

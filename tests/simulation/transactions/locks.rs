@@ -10,11 +10,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use trivet::keyspace::side::{self, PendingKind};
-use trivet::keyspace::version;
-use trivet::shard::State;
-use trivet::storage::{Engine, Family};
-use trivet::types::{Epoch, ShardId, Timestamp};
+use trivet_base::keyspace::side::{self, PendingKind};
+use trivet_base::keyspace::version;
+use trivet_base::types::{Epoch, ShardId, Timestamp};
+use trivet_shard::State;
+use trivet_storage::{Engine, Family};
 
 use super::TABLES;
 use crate::cluster::{Cluster, Member};

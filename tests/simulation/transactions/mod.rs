@@ -24,7 +24,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use trivet::types::{Change, Outcome, ReadLevel, Timestamp, Transaction, Versioned};
+use trivet_base::types::{Change, Outcome, ReadLevel, Timestamp, Transaction, Versioned};
 
 use super::entropy::Random;
 use super::oracle::Found;

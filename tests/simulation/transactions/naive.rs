@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use trivet::types::{
+use trivet_base::types::{
     Action, Comparison, FieldChange, FieldEdit, FieldTest, Observed, Outcome, Test, Timestamp, Transaction, Versioned,
 };
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use trivet::runtime::{Clock, timeout};
-use trivet::types::{
+use trivet_base::runtime::{Clock, timeout};
+use trivet_base::types::{
     Answer, Header, Read, ReadLevel, Request, Response, Role, Row, ScanBounds, ScanRequest, Timestamp, Token, Versioned,
 };
 

@@ -5,11 +5,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet::client::{Client, Connection};
-use trivet::runtime::simulation::Scope;
-use trivet::runtime::{Task, sleep, timeout};
-use trivet::types::{Action, Operation, ReadLevel, Reason, Transaction};
-use trivet::wire::admin::{NewTable, NewView};
+use trivet_base::runtime::simulation::Scope;
+use trivet_base::runtime::{Task, sleep, timeout};
+use trivet_base::types::{Action, Operation, ReadLevel, Reason, Transaction};
+use trivet_client::{Client, Connection};
+use trivet_wire::admin::{NewTable, NewView};
 
 use super::writer::Caller;
 use super::{AUTHORS, DOCUMENTS, DROPPED, Shared, TABLES, TransactionPlan, Versions, ViewReading, judge, locks, naive};

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use prost::Message;
-use trivet::wire::proto::internal::{self as proto, transaction_step::Step};
+use trivet_wire::proto::internal::{self as proto, transaction_step::Step};
 
 use crate::run::Report;
 

@@ -7,12 +7,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use trivet::client::{Client, Connection};
-use trivet::runtime::{Clock, sleep};
-use trivet::types::{
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::types::{
     Action, Answer, Comparison, Condition, Error, FieldChange, FieldEdit, FieldTest, Kind, Operation, Outcome, Reason,
     Request, RequestId, Response, Result, Test, Transaction, Write,
 };
+use trivet_client::{Client, Connection};
 
 use super::{COUNTERS, Call, DOCUMENTS, DROPPED, Fate, Key, REGISTERS, Shared, TABLES, TransactionPlan, naive};
 use crate::entropy::Random;

@@ -11,12 +11,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet::client::{Client, Connection};
-use trivet::runtime::{Clock, sleep};
-use trivet::types::{
+use trivet_base::runtime::{Clock, sleep};
+use trivet_base::types::{
     Answer, Error, Header, Kind, Page, Read, ReadLevel, Reason, Request, Response, Result, Role, ScanBounds,
     ScanRequest, Timestamp, Token, Versioned,
 };
+use trivet_client::{Client, Connection};
 
 use super::extra::{self, Extra};
 use super::naive::Order;
@@ -270,7 +270,7 @@ impl Clerk {
         self.book.lock().looks.push(ViewRead { from, at, user, level, least, age, seen });
     }
 
-    fn one_node(&mut self) -> (Connection, trivet::runtime::Instant, bool) {
+    fn one_node(&mut self) -> (Connection, trivet_base::runtime::Instant, bool) {
         let connection = self.random.pick(&self.connections).clone();
         let timeout = self.random.span(Duration::from_millis(200), Duration::from_secs(3));
         (connection, Clock::system().now() + timeout, self.random.per_mille(400))

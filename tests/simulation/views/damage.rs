@@ -1,9 +1,9 @@
 //! Damages a row of a settled view, and checks that a comparison repairs it.
 
-use trivet::client::Client;
-use trivet::runtime::simulation::Scope;
-use trivet::shard::{Repair, ViewCommand};
-use trivet::types::{Result, Timestamp};
+use trivet_base::runtime::simulation::Scope;
+use trivet_base::types::{Result, Timestamp};
+use trivet_client::Client;
+use trivet_shard::{Repair, ViewCommand};
 
 use super::{STATS, naive};
 use crate::cluster::Cluster;

@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use serde_json::Value;
-use trivet::types::{ReadLevel, Timestamp};
+use trivet_base::types::{ReadLevel, Timestamp};
 
 use super::naive::{self, Order};
 use super::{ClerkHistory, Fate, Seen, Versions, ViewRead, Writing};

@@ -8,9 +8,9 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use trivet::keyspace::{Part, Watermark, Watermarks};
-use trivet::shard::State;
-use trivet::types::{Epoch, Position, ShardId, Step};
+use trivet_base::keyspace::{Part, Watermark, Watermarks};
+use trivet_base::types::{Epoch, Position, ShardId, Step};
+use trivet_shard::State;
 
 /// The last state seen of one shard: its epoch and applied entry, its range and its watermarks.
 struct Mark {
@@ -93,7 +93,7 @@ fn fallen(older: &[Watermark], newer: &Watermarks) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use trivet::types::Timestamp;
+    use trivet_base::types::Timestamp;
 
     use super::*;
 

@@ -26,7 +26,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use trivet::types::{ReadLevel, Reason, Timestamp};
+use trivet_base::types::{ReadLevel, Reason, Timestamp};
 
 use self::extra::{EXTRA, Extra};
 use super::entropy::Random;

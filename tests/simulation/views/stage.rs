@@ -7,11 +7,11 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet::client::{Client, Connection};
-use trivet::runtime::simulation::Scope;
-use trivet::runtime::{Task, sleep, timeout};
-use trivet::types::{Kind, Reason, ScanBounds, TableId};
-use trivet::wire::admin::{NewTable, NewView};
+use trivet_base::runtime::simulation::Scope;
+use trivet_base::runtime::{Task, sleep, timeout};
+use trivet_base::types::{Kind, Reason, ScanBounds, TableId};
+use trivet_client::{Client, Connection};
+use trivet_wire::admin::{NewTable, NewView};
 
 use super::clerk::Clerk;
 use super::damage;

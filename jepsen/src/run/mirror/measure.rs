@@ -17,8 +17,8 @@ use futures::{Stream, StreamExt, stream};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 use tokio::time::{Instant, sleep, sleep_until};
-use trivet::client::Table;
-use trivet::wire::admin::NewTable;
+use trivet_client::Table;
+use trivet_wire::admin::NewTable;
 
 use super::pair::{Pair, eventually};
 use crate::cluster::{Machine, Site};

@@ -13,8 +13,8 @@ use anyhow::{Context, Result, ensure};
 use futures::future::try_join;
 use tokio::process::Command;
 use tokio::time::Instant;
-use trivet::client::{Client, Options};
-use trivet::types::{MirrorReport, Timestamp};
+use trivet_base::types::{MirrorReport, Timestamp};
+use trivet_client::{Client, Options};
 
 use crate::cluster::{Cluster, HEALTHY_WITHIN, Machine, Needs, Site, tail};
 use crate::history::Stopwatch;

@@ -14,9 +14,9 @@ use futures::future::{BoxFuture, join, try_join_all};
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use serde_json::{Value, json};
-use trivet::client::Client;
-use trivet::types::{Action, ReadLevel, Test, Timestamp, Transaction, Versioned, Write};
-use trivet::wire::admin::NewTable;
+use trivet_base::types::{Action, ReadLevel, Test, Timestamp, Transaction, Versioned, Write};
+use trivet_client::Client;
+use trivet_wire::admin::NewTable;
 
 use super::{snapshot, unsettle};
 use crate::check::{Verdict, append, refusals};

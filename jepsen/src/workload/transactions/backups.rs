@@ -11,8 +11,8 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
-use trivet::client::{Client, Options, Table};
-use trivet::types::Timestamp;
+use trivet_base::types::Timestamp;
+use trivet_client::{Client, Options, Table};
 
 use super::unless_stopped;
 use crate::cluster::tail;

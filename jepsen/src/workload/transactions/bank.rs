@@ -15,9 +15,9 @@ use futures::future::{BoxFuture, join4, try_join_all};
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 use serde_json::{Map, Value, json};
-use trivet::client::{Client, Tx};
-use trivet::types::{Action, Error, ReadLevel, Reason, Test, Timestamp, Transaction, Versioned};
-use trivet::wire::admin::NewTable;
+use trivet_base::types::{Action, Error, ReadLevel, Reason, Test, Timestamp, Transaction, Versioned};
+use trivet_client::{Client, Tx};
+use trivet_wire::admin::NewTable;
 
 use super::backups::{Backups, Scratch};
 use super::{document, draw_view_read, snapshot, unless_stopped, unsettle};

@@ -17,8 +17,8 @@ use rand::RngExt;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use serde_json::Value;
-use trivet::client::{Admin, Client};
-use trivet::types::{Error, ReadLevel, Reason, Timestamp, Token};
+use trivet_base::types::{Error, ReadLevel, Reason, Timestamp, Token};
+use trivet_client::{Admin, Client};
 
 use super::Context;
 use super::access::{Access, TIMEOUT};

@@ -10,8 +10,8 @@ use futures::future::{BoxFuture, join};
 use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
 use serde_json::{Value, json};
-use trivet::types::{Action, ReadLevel, ScanRequest, Transaction};
-use trivet::wire::admin::{NewTable, TableChange};
+use trivet_base::types::{Action, ReadLevel, ScanRequest, Transaction};
+use trivet_wire::admin::{NewTable, TableChange};
 
 use crate::check::{Verdict, names, refusals};
 use crate::history::{Extra, History, Process};

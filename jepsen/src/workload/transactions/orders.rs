@@ -9,8 +9,8 @@ use futures::FutureExt as _;
 use futures::future::{BoxFuture, join};
 use rand::RngExt;
 use serde_json::{Value, json};
-use trivet::types::{Action, ReadLevel, ScanBounds, ScanRequest, Timestamp, Transaction};
-use trivet::wire::admin::NewTable;
+use trivet_base::types::{Action, ReadLevel, ScanBounds, ScanRequest, Timestamp, Transaction};
+use trivet_wire::admin::NewTable;
 
 use super::{document, draw_view_read, unsettle};
 use crate::check::{Verdict, orders, refusals};

@@ -6,7 +6,7 @@ use rand::RngExt;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use serde_json::{Value, json};
-use trivet::types::{Header, ReadLevel, Row, ScanBounds, ScanRequest, Token};
+use trivet_base::types::{Header, ReadLevel, Row, ScanBounds, ScanRequest, Token};
 
 use super::super::access::Access;
 use super::super::worker::{Worker, lose, provenance, with};

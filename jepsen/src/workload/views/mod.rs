@@ -28,9 +28,9 @@ use futures::{StreamExt as _, stream};
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 use serde_json::{Value, json};
-use trivet::client::ReadFrom;
-use trivet::types::{Action, Operation, ReadLevel, Timestamp, Write};
-use trivet::wire::admin::NewTable;
+use trivet_base::types::{Action, Operation, ReadLevel, Timestamp, Write};
+use trivet_client::ReadFrom;
+use trivet_wire::admin::NewTable;
 
 use super::access::{Access, TableAccess};
 use super::worker::{Worker, drive, lose, made, until_read, with};

@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use trivet::client::Admin;
-use trivet::types::Error;
+use trivet_base::types::Error;
+use trivet_client::Admin;
 
 use super::super::Context;
 use super::super::access::{Lost, TableAccess};

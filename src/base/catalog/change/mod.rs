@@ -16,7 +16,6 @@ mod alter;
 mod carriers;
 mod copies;
 mod fences;
-mod former_names;
 mod holds;
 mod levels;
 mod link_conflicts;
@@ -47,8 +46,6 @@ pub use alter::{Alteration, Renaming, alter_table, alter_table_with_locality, re
 pub use carriers::{JOINING_MAX, begin_joining, begin_leaving, create_carrier, finish_exchange, remove_carrier};
 pub use copies::{REPLICATION_DEFAULT, add_replica, note_desired, remove_replica};
 pub use fences::{Fenced, ReleasedName, begin_fence, finish_fence, forget_requests, lift_fences, released_names};
-#[doc(hidden)]
-pub use former_names::*;
 pub use holds::hold_history;
 pub use levels::{check_level, set_level};
 pub use links::{

@@ -104,11 +104,6 @@ pub struct RunnerOffer {
 }
 
 impl RunnerOffer {
-    /// The name of a connection that leads to this cluster.
-    pub fn connection_to(&self, cluster: ClusterId) -> Option<&str> {
-        self.clusters.iter().find(|(_, peer)| peer.cluster == Some(cluster)).map(|(name, _)| name.as_str())
-    }
-
     /// Checks that the runner may run this link.
     ///
     /// Errors: `INVALID_REQUEST`.

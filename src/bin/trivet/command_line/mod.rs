@@ -28,7 +28,7 @@ pub struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Verb {
-    Serve(trivet::server::Flags),
+    Serve(trivet_server::Flags),
     #[command(flatten)]
     Client(trivet_cli::Verb),
     Bench(Box<trivet_bench::Args>),

@@ -10,11 +10,11 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
-use trivet::recover::{self, Applied, Collected, Plan};
-use trivet::runtime::{Clock, random_u64};
-use trivet::types::NodeId;
+use trivet_base::runtime::{Clock, random_u64};
+use trivet_base::types::NodeId;
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
+use trivet_control::recover::{self, Applied, Collected, Plan};
 
 /// Works on the data directories of stopped nodes.
 #[derive(Clone, Debug, Subcommand)]
@@ -101,7 +101,7 @@ pub struct Apply {
 pub fn run(verb: Verb, global: &Global) -> Ended {
     // Planning can work from files alone, so it may run on a machine that cannot run a node.
     if !matches!(verb, Verb::Recover(Recover::Plan(_))) {
-        trivet::server::check_processor().map_err(|error| Stop::error(error.to_string()))?;
+        trivet_server::check_processor().map_err(|error| Stop::error(error.to_string()))?;
     }
 
     match verb {

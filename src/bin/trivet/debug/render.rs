@@ -1,10 +1,10 @@
 //! Formats a plan for recovery from a lost quorum. The losses come first, because the operator must read them before
 //! agreeing.
 
-use trivet::recover::{Applied, Fate, Plan, PlannedShard};
-use trivet::types::{NodeId, ShardId};
+use trivet_base::types::{NodeId, ShardId};
 use trivet_cli::common::time::show_time_ms;
 use trivet_cli::render::Table;
+use trivet_control::recover::{Applied, Fate, Plan, PlannedShard};
 
 /// Lists nodes in words: "node 3", "nodes 3 and 4", "nodes 3, 4 and 5".
 fn nodes(ids: impl IntoIterator<Item = u64>) -> String {
@@ -148,8 +148,8 @@ pub fn recovery_applied(node: NodeId, applied: &Applied, dry_run: bool) -> Strin
 
 #[cfg(test)]
 mod tests {
-    use trivet::recover::ReplicaChange;
-    use trivet::types::ReplicaId;
+    use trivet_base::types::ReplicaId;
+    use trivet_control::recover::ReplicaChange;
 
     use super::*;
 

@@ -9,9 +9,11 @@ use futures::FutureExt;
 use futures::future::{BoxFuture, join_all};
 use parking_lot::Mutex;
 use serde_json::{Value, json};
-use trivet::client::{AccessToken, Caching, Client, Counter, Followed, LoadError, Options, Source, Table, Tls};
-use trivet::runtime::{sleep, timeout};
-use trivet::types::{Action, Answer, Error, Operation, ReadLevel, Result, ScanBounds, Transaction, Versioned, Write};
+use trivet_base::runtime::{sleep, timeout};
+use trivet_base::types::{
+    Action, Answer, Error, Operation, ReadLevel, Result, ScanBounds, Transaction, Versioned, Write,
+};
+use trivet_client::{AccessToken, Caching, Client, Counter, Followed, LoadError, Options, Source, Table, Tls};
 
 use crate::fields::{
     bytes, condition, duration, from_hex, list, operation, optional_bytes, row, show, text, to_hex, version,

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use serde_json::value::{RawValue, to_raw_value};
 use serde_json::{Value, json};
-use trivet::client::{Client, Table};
-use trivet::types::Result;
+use trivet_base::types::Result;
+use trivet_client::{Client, Table};
 
 use crate::fields::{bytes, duration, text};
 

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use serde_json::{Value, json};
-use trivet::types::{Action, Condition, Operation, Test, Timestamp};
+use trivet_base::types::{Action, Condition, Operation, Test, Timestamp};
 
 /// An answer shows only the length of a longer value.
 const SHOWN_BYTES_MAX: usize = 10_000;

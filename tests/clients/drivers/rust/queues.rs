@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use serde_json::{Value, json};
-use trivet::client::Client;
-use trivet::queue::{Job, NewJob, Queue, Work};
-use trivet::runtime::{Task, spawn};
-use trivet::types::{Error, Result};
+use trivet_base::runtime::{Task, spawn};
+use trivet_base::types::{Error, Result};
+use trivet_client::Client;
+use trivet_client::queue::{Job, NewJob, Queue, Work};
 
 use crate::fields::{bytes, duration, list, show, text};
 

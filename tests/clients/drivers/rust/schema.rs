@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use trivet::client::Admin;
-use trivet::types::Result;
-use trivet::wire::admin::{NewTable, NewView};
+use trivet_base::types::Result;
+use trivet_client::Admin;
+use trivet_wire::admin::{NewTable, NewView};
 
 use crate::fields::{duration, text};
 

@@ -111,7 +111,7 @@ fn tls_verifies_the_authority_and_the_name(case: &Case<'_>, mock: &Mock) {
 async fn start_tls_proxy(host: &str, files: &Path, broker: String) -> u16 {
     let certificate = CertificateDer::from_pem_file(files.join("tls.crt")).expect("a certificate");
     let key = PrivateKeyDer::from_pem_file(files.join("tls.key")).expect("a key");
-    let settings = rustls::ServerConfig::builder_with_provider(trivet::runtime::cryptography().into());
+    let settings = rustls::ServerConfig::builder_with_provider(trivet_base::runtime::cryptography().into());
     let settings = settings.with_safe_default_protocol_versions().expect("versions").with_no_client_auth();
     let acceptor = TlsAcceptor::from(Arc::new(settings.with_single_cert(vec![certificate], key).expect("a pair")));
     let listener = TcpListener::bind((host, 0)).await.expect("a port");

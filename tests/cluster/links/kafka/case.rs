@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 use tokio::runtime::Handle;
-use trivet::types::ScanBounds;
+use trivet_base::types::ScanBounds;
 
 use super::mock::Mock;
 use crate::harness::{Cluster, HEALTHY_WITHIN};

@@ -38,7 +38,7 @@ async fn speed_of_a_round_trip() {
     let site = round_trip::site(&mock, 3, 8).await;
     for file in ["first.jsonl", "second.jsonl"] {
         let row = |id| {
-            let text: String = (0..15).map(|_| format!("{:016x}", trivet::runtime::random_u64())).collect();
+            let text: String = (0..15).map(|_| format!("{:016x}", trivet_base::runtime::random_u64())).collect();
             format!("{{\"id\":\"{id:09}\",\"text\":\"{text:.228}\"}}\n")
         };
         site.write(file, &(0..count).map(row).collect::<String>());
@@ -69,7 +69,7 @@ async fn a_real_broker_hides_aborted_records_refuses_large_ones_and_adds_partiti
         return;
     };
     let fields = std::fs::read_to_string(path).expect("the file of KAFKA_CONNECTION");
-    let name = format!("trivet-test-{:x}", trivet::runtime::random_u64());
+    let name = format!("trivet-test-{:x}", trivet_base::runtime::random_u64());
     let topic = Topic { settings: settings(&fields.parse().expect("TOML")), name: name.clone() };
     let (admin, options): (AdminClient<_>, _) = (topic.settings.create().expect("a client"), AdminOptions::new());
     let new = NewTopic::new(&name, 1, TopicReplication::Fixed(-1)).set("max.message.bytes", "10000");
@@ -78,7 +78,7 @@ async fn a_real_broker_hides_aborted_records_refuses_large_ones_and_adds_partiti
     let site = Site::with(Cluster::of(1).await, &format!("[real]\ntables = ['real', 'copy']\n{fields}")).await;
     let [real, copy] = ["real", "copy"].map(|name| Case { site: &site, name, runtime: Handle::current() });
     tokio::task::block_in_place(|| {
-        let large: String = (0..2_000).map(|_| format!("{:x}", trivet::runtime::random_u64())).collect();
+        let large: String = (0..2_000).map(|_| format!("{:x}", trivet_base::runtime::random_u64())).collect();
         for line in ["table create @ --hash", "table create copy --hash", "put @ a {}", &format!("put @ large {large}")]
         {
             real.run(line);

@@ -11,7 +11,7 @@ use rdkafka::types::RDKafkaApiKey::Produce;
 use rdkafka::types::RDKafkaRespErr::RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS;
 use rustix::process::Signal;
 use tokio_util::sync::CancellationToken;
-use trivet::client::Table;
+use trivet_client::Table;
 
 use super::case::{rows, sink, source};
 use super::mock::Mock;

@@ -60,7 +60,7 @@ fn records_have_headers_and_the_partitions_of_java(case: &Case<'_>, mock: &Mock)
         let version = header(record, "trivet-version").expect("a version");
         assert_eq!((record.partition(), Some(&*version)), (partition, answer["version"].as_str()), "{text}");
         assert_eq!(header(record, "trivet-origin"), Some(format!("t/{partition}")));
-        let expiry = trivet::types::Timestamp(version.parse().expect("a number")).millis() + 3_600_000;
+        let expiry = trivet_base::types::Timestamp(version.parse().expect("a number")).millis() + 3_600_000;
         assert_eq!(header(record, "trivet-expires-ms"), (text == "21=v").then(|| expiry.to_string()));
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use trivet::types::ScanBounds;
+use trivet_base::types::ScanBounds;
 
 use crate::harness::{Cluster, HEALTHY_WITHIN, eventually};
 use crate::links::servers::{Engine, Options, Server};

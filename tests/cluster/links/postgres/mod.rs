@@ -16,7 +16,7 @@ mod visibility;
 use std::collections::BTreeMap;
 
 use serde_json::Value;
-use trivet::types::ScanBounds;
+use trivet_base::types::ScanBounds;
 
 use super::servers::{Engine, Options, Server};
 use super::site::Site;

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use rustix::process::Signal;
 use serde_json::Value;
-use trivet::client::Table;
-use trivet::types::{ReadLevel, ScanBounds};
+use trivet_base::types::{ReadLevel, ScanBounds};
+use trivet_client::Table;
 
 use crate::harness::{Cluster, HEALTHY_WITHIN, eventually};
 use crate::links::servers::{Admin, Engine, Server};

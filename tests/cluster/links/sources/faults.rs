@@ -8,7 +8,7 @@ use rand::rngs::SmallRng;
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};
 use rustix::process::Signal;
-use trivet::types::{ScanBounds, Timestamp};
+use trivet_base::types::{ScanBounds, Timestamp};
 
 use super::shop::{Case, Shop, together};
 use super::writers::{Writers, assert_histories_rise, fill};

@@ -1,7 +1,7 @@
 //! One link for several tables: it changes in place, and handles an administrator's routine work.
 
 use serde_json::Value;
-use trivet::types::{FedRange, Feed};
+use trivet_base::types::{FedRange, Feed};
 
 use crate::harness::{Cluster, eventually};
 use crate::links::servers::{Engine, Server};

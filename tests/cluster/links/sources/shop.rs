@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use futures::future::{join, join_all};
 use serde_json::{Value, json};
 use tokio::runtime::Handle;
-use trivet::client::{Client, Table};
-use trivet::types::ScanBounds;
+use trivet_base::types::ScanBounds;
+use trivet_client::{Client, Table};
 
 use crate::harness::{Cluster, Finished, HEALTHY_WITHIN};
 use crate::links::servers::{Engine, Server};

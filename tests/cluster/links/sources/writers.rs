@@ -12,7 +12,7 @@ use rand::{RngExt, SeedableRng};
 use serde_json::Value;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
-use trivet::types::{ScanBounds, Timestamp};
+use trivet_base::types::{ScanBounds, Timestamp};
 
 use super::shop::Case;
 use crate::harness::HEALTHY_WITHIN;

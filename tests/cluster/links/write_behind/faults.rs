@@ -7,7 +7,7 @@ use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 use rustix::process::Signal;
 use tokio_util::sync::CancellationToken;
-use trivet::client::Table;
+use trivet_client::Table;
 
 use super::{Engine, Shop, plain};
 use crate::harness::eventually;

@@ -13,7 +13,7 @@ mod values;
 use std::sync::Arc;
 
 use tokio::task::JoinSet;
-use trivet::client::{Client, Table};
+use trivet_client::{Client, Table};
 
 use super::servers::{Engine, Server};
 use super::site::Site;

@@ -16,7 +16,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
-use trivet::types::Timestamp;
+use trivet_base::types::Timestamp;
 
 use self::Side::{Mirror, Primary};
 use self::Step::*;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trivet::types::{ScanBounds, Timestamp};
+use trivet_base::types::{ScanBounds, Timestamp};
 
 use crate::harness::eventually;
 use crate::mirror::cuts::{Content, Stored, assert_same, content};
@@ -59,7 +59,7 @@ impl State {
         for (name, table) in &self.tables {
             assert_same(&content(region, name, None).await, &table.rows, &format!("{name} in {}", region.name));
             let found = region.client.admin().table(name).await.expect("described").table;
-            let is_hash = found.partitioning == trivet::types::Partitioning::Hash;
+            let is_hash = found.partitioning == trivet_base::types::Partitioning::Hash;
             assert_eq!((is_hash, found.history_ms), (table.is_hash, table.history_seconds * 1000), "{name}");
         }
         let queue = region.rows(QUEUE_TABLE).await;

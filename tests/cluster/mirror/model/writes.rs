@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use futures::{StreamExt, stream};
 use rand::RngExt;
-use trivet::queue::{NewJob, TAKE_MAX, Take};
-use trivet::types::Timestamp;
+use trivet_base::types::Timestamp;
+use trivet_client::queue::{NewJob, TAKE_MAX, Take};
 
 use super::state::Written;
 use super::{LARGE, Run};

@@ -4,13 +4,13 @@ use std::fmt::Debug;
 
 use bytes::Bytes;
 use serde_json::json;
-use trivet::client::{Client, Connection, Options};
-use trivet::runtime::Clock;
-use trivet::types::{
+use trivet_base::runtime::Clock;
+use trivet_base::types::{
     ClusterId, FedRange, Feed, LINKS_TABLE, MIRROR_HOLD_MS_DEFAULT, MirrorChange, MirrorCut, MirrorRole, MirrorRow,
     Read, ReadLevel, Reason, Request, Response, Result, Timestamp,
 };
-use trivet::wire::admin::NewTable;
+use trivet_client::{Client, Connection, Options};
+use trivet_wire::admin::NewTable;
 
 use crate::harness::{Cluster, HEALTHY_WITHIN, eventually, now_ms};
 
@@ -132,7 +132,7 @@ impl ByHand {
     }
 
     /// Reads both keys in one request to this node. Returns the first answer that is no error.
-    pub async fn read(&self, node: u64, level: ReadLevel) -> Vec<(Option<Bytes>, trivet::types::Header)> {
+    pub async fn read(&self, node: u64, level: ReadLevel) -> Vec<(Option<Bytes>, trivet_base::types::Header)> {
         let connection = Connection::new(self.cluster.node(node).address(), Clock::system());
         let request = Request::Read(Read { keys: KEYS.map(Bytes::from).into(), level, any_replica: true });
         let call = || connection.call("t", &request, Clock::system().now() + HEALTHY_WITHIN, false);

@@ -1,7 +1,7 @@
 //! A view with cuts shows the cut of its mirror, in every role.
 
-use trivet::types::{MirrorChange, MirrorCut, MirrorRole, MirrorRow, ReadLevel, ScanBounds};
-use trivet::wire::admin::NewView;
+use trivet_base::types::{MirrorChange, MirrorCut, MirrorRole, MirrorRow, ReadLevel, ScanBounds};
+use trivet_wire::admin::NewView;
 
 use super::by_hand::{ByHand, KEYS, document};
 use crate::harness::{Cluster, eventually};

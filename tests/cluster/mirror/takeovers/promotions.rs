@@ -1,8 +1,8 @@
 //! Promotions of a mirror whose runner has ended within a round or a switch.
 
 use bytes::Bytes;
-use trivet::types::{FedRange, Feed, LINKS_TABLE, LinkId, MirrorChange, MirrorRole, MirrorRow, Reason};
-use trivet::wire::admin::{NewTable, Renaming, TableChange};
+use trivet_base::types::{FedRange, Feed, LINKS_TABLE, LinkId, MirrorChange, MirrorRole, MirrorRow, Reason};
+use trivet_wire::admin::{NewTable, Renaming, TableChange};
 
 use super::{change, copy_all, decide_switch, hand_over, promote, rejoin, report, run_all, saved, wait_for_row};
 use crate::harness::{Cluster, Shim, eventually};
@@ -64,8 +64,8 @@ async fn assert_equal(one: &Region, other: &Region) {
         assert_eq!(content(one, table, None).await, content(other, table, None).await, "{table}");
     }
     eventually("the views are equal", || async {
-        let view = |region: &Region| region.client.table("v").scan(trivet::types::ScanBounds::All).collect();
-        let keys = |rows: Vec<trivet::types::Row>| rows.into_iter().map(|row| row.key).collect::<Vec<_>>();
+        let view = |region: &Region| region.client.table("v").scan(trivet_base::types::ScanBounds::All).collect();
+        let keys = |rows: Vec<trivet_base::types::Row>| rows.into_iter().map(|row| row.key).collect::<Vec<_>>();
         let (one, other) = (view(one).await.map(keys), view(other).await.map(keys));
         if one.is_ok() && one == other { Ok(()) } else { Err((one, other)) }
     })

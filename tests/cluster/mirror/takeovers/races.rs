@@ -6,8 +6,8 @@ use std::time::Duration;
 use futures::future::join_all;
 use tokio::sync::Barrier;
 use tokio_util::sync::CancellationToken;
-use trivet::types::{Reason, Result, is_mirrored};
-use trivet::wire::admin::{NewTable, NewView, TableChange};
+use trivet_base::types::{Reason, Result, is_mirrored};
+use trivet_wire::admin::{NewTable, NewView, TableChange};
 
 use super::{copy_all, hand_over, run_all};
 use crate::mirror::pair::{Pair, Region};

@@ -1,7 +1,7 @@
 //! Promotions in a pair of which one cluster is recovered from a lost quorum.
 
 mod long {
-    use trivet::types::LINKS_TABLE;
+    use trivet_base::types::LINKS_TABLE;
 
     use crate::harness::Cluster;
     use crate::mirror::pair::Pair;

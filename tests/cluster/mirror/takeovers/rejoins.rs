@@ -2,8 +2,8 @@
 
 use std::os::unix::fs::PermissionsExt;
 
-use trivet::queue::{NewJob, Take};
-use trivet::types::MirrorChange;
+use trivet_base::types::MirrorChange;
+use trivet_client::queue::{NewJob, Take};
 
 use super::{change, copy_all, promote, rejoin, report, run_all, saved};
 use crate::harness::HEALTHY_WITHIN;
@@ -19,7 +19,7 @@ async fn a_rejoin_destroys_nothing_before_it_has_a_new_private_file() {
         (east.client.queue("q").expect("a name"), Take { limit: 1, lease: HEALTHY_WITHIN, wait: HEALTHY_WITHIN });
     queue.put(NewJob::new("job", "")).await.expect("put");
     let job = queue.take(&take).await.expect("taken").remove(0);
-    let table = format!("{}q", trivet::types::QUEUE_TABLE_PREFIX);
+    let table = format!("{}q", trivet_base::types::QUEUE_TABLE_PREFIX);
     east.client.table(table.as_str()).put("head/{f}", "{}").await.expect("written");
     copy_all(&east, &mut west).await;
     assert!(rejoin(&east, &west, "lost").await.expect_err("too early").message.contains("not promoted"));
@@ -60,7 +60,7 @@ async fn a_rejoin_destroys_nothing_before_it_has_a_new_private_file() {
 mod long {
     use std::time::Duration;
 
-    use trivet::types::{MirrorRole, Reason, Timestamp};
+    use trivet_base::types::{MirrorRole, Reason, Timestamp};
 
     use super::*;
     use crate::harness::eventually;

@@ -1,6 +1,6 @@
 //! Switches that are interrupted, cancelled or late.
 
-use trivet::types::{MirrorChange, MirrorRow, Reason};
+use trivet_base::types::{MirrorChange, MirrorRow, Reason};
 use trivet_link::mirror::takeover;
 
 use super::{change, copy_all, decide_switch, hand_over, report, wait_for_row};

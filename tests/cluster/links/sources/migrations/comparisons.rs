@@ -3,8 +3,8 @@
 use std::time::Instant;
 
 use serde_json::{Map, Value, json};
-use trivet::client::Table;
-use trivet::types::{Reason, ScanBounds};
+use trivet_base::types::{Reason, ScanBounds};
+use trivet_client::Table;
 
 use super::case::Case;
 use super::deployment::TABLES;
@@ -76,7 +76,7 @@ fn parse(document: &[u8]) -> Value {
     serde_json::from_slice(document).expect("JSON")
 }
 
-async fn scan(table: &Table) -> trivet::types::Result<Vec<Value>> {
+async fn scan(table: &Table) -> trivet_base::types::Result<Vec<Value>> {
     let rows = table.scan(ScanBounds::All).collect().await?;
     Ok(rows.iter().filter_map(|row| row.value.as_deref()).map(parse).collect())
 }

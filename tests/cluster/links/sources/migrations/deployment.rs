@@ -1,7 +1,7 @@
 //! A node, a runner and a server, on which each case has a small shop with a link of its own.
 
 use rustix::process::Signal;
-use trivet::client::Client;
+use trivet_client::Client;
 
 use super::case::Case;
 use super::gate::Gate;

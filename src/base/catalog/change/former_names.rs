@@ -1,3 +1,0 @@
-//! Names of release 0.3.0 that have changed since. Programs that use them keep compiling.
-
-pub use super::nodes::set_node_state as set_standing;
