@@ -1,4 +1,6 @@
 //! Copies the Rust programs out of the manual, for `main.rs` and `guide.rs`.
+//!
+//! `TRIVET_MANUAL` names another tree with these pages, such as that of the previous release.
 
 use std::error::Error;
 use std::fmt::Write;
@@ -26,8 +28,10 @@ fn main() -> Result<(), Box<dyn Error>> {
 
 /// Returns the Rust blocks of a page, at least one.
 fn blocks(page: &str) -> Result<Vec<Block>, Box<dyn Error>> {
-    println!("cargo:rerun-if-changed=../../{page}");
-    let text: String = fs::read_to_string(format!("../../{page}"))?;
+    let manual: String = env::var("TRIVET_MANUAL").unwrap_or_else(|_| "../..".to_owned());
+    println!("cargo:rerun-if-env-changed=TRIVET_MANUAL");
+    println!("cargo:rerun-if-changed={manual}/{page}");
+    let text: String = fs::read_to_string(format!("{manual}/{page}"))?;
 
     let mut blocks: Vec<Block> = Vec::new();
     let mut lines = text.lines().zip(1..);

@@ -57,7 +57,7 @@ def run_inside(command: list[str]) -> int:
         return subprocess.run([*unshare, "bash", "-c", '"$@"; exit $?', "bash", *command, directory], check=False).returncode
 
 
-def furnish(directory: Path, root: Path, binary: Path, path: str) -> dict[str, str]:
+def furnish(directory: Path, root: Path, manual: Path, binary: Path, path: str) -> dict[str, str]:
     """Inside the namespaces: fills the directory, and returns the environment for commands, which run in `checkout`."""
     with socket.socket() as any_socket:
         fcntl.ioctl(any_socket, SIOCSIFFLAGS, struct.pack(IFREQ, b"lo", IFF_UP))
@@ -65,8 +65,8 @@ def furnish(directory: Path, root: Path, binary: Path, path: str) -> dict[str, s
     for name in ("bin", "home", "tmp"):
         (directory / name).mkdir()
     (directory / "bin/trivet").symlink_to(binary)
-    for name in ("cluster", "docs/python", "proto"):
-        shutil.copytree(root / name, directory / "checkout" / name, ignore=shutil.ignore_patterns("data"))
+    for tree, name in ((root, "cluster"), (root, "proto"), (manual, "docs/python")):
+        shutil.copytree(tree / name, directory / "checkout" / name, ignore=shutil.ignore_patterns("data"))
     return {
         "PATH": f"{directory / 'bin'}:{path}",
         "HOME": str(directory / "home"),

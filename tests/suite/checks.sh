@@ -132,12 +132,7 @@ check_docs() { needs_kafka && RUSTDOCFLAGS="-D warnings" cargo doc --workspace -
 check_light() { cargo check -p trivet-light; }
 
 check_build() { needs_binary; }
-check_examples() {
-  needs_binary && cargo test --doc &&
-    cargo build -p trivet -p trivet-light --features trivet-light/server --bin tutorial --bin guide &&
-    "$CARGO_TARGET_DIR/debug/guide" &&
-    "$TRIVET_BINARY" dev -- "$CARGO_TARGET_DIR/debug/tutorial" | grep -F '{lamp}:cem {"product": "lamp", "user": "cem", "stars": 4}'
-}
+check_examples() { needs_binary && cargo test --doc && tests/light/run guide && tests/light/run tutorial; }
 check_references() { needs_binary && tests/reference/generate; }
 check_cluster_shipped() { needs_binary && process_tests --test cluster --test released; }
 
@@ -176,6 +171,7 @@ check_units_peers() { cargo test -p trivet-bench --features peers --lib; }
 check_jepsen_1() { jepsen_half 1; }
 check_jepsen_2() { jepsen_half 2; }
 check_manual() { needs_binary && test_prerequisites && tests/manual/run; }
+check_previous() { needs_binary && test_prerequisites && tests/manual/previous; }
 check_expressions() { needs_binary && test_prerequisites && tests/expressions/run; }
 check_tpch() { needs_binary && test_prerequisites && tests/tpch/run; }
 

@@ -1,5 +1,6 @@
 """The examples of the manual run, and pass a user's strict type check against the installed package."""
 
+import os
 import re
 import subprocess
 import sys
@@ -7,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-PAGE = Path(__file__).parents[4] / "docs/build/python.md"
+PAGE = Path(os.environ.get("TRIVET_MANUAL") or Path(__file__).parents[4]) / "docs/build/python.md"
 MISTAKES = """import trivet
 trivet.connect().table("t").get(42)
 trivet.aio.connect().table("t").get("k").json
@@ -26,7 +27,9 @@ def test_the_examples_run(program, trivet_endpoints):
     # pytest runs the program when it imports it, and then the test at its end.
     command = [sys.executable, "-m", "pytest", "--quiet", program.name]
     ran = subprocess.run(command, cwd=program.parent, capture_output=True, text=True, check=False)
-    assert ran.returncode == 0, ran.stdout + ran.stderr
+    # tests/manual/previous also runs parts of the page, which can lack that test.
+    expected = pytest.ExitCode.OK if "def test_" in program.read_text() else pytest.ExitCode.NO_TESTS_COLLECTED
+    assert ran.returncode == expected, ran.stdout + ran.stderr
 
 
 def test_types_accept_the_examples_and_refuse_mistakes(program):
