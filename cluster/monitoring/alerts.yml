@@ -229,6 +229,24 @@ groups:
           summary: "A view fell behind the history of its sources and is being rebuilt."
           remedy: "Wait for the rebuild. To prevent the next one, give the sources more history with `trivet table alter --history`."
 
+      - alert: TrivetViewUnavailable
+        expr: max by (job, code) (trivet_problems{code="VIEW_UNAVAILABLE"}) > 0
+        for: 1m
+        labels:
+          severity: error
+        annotations:
+          summary: "A view refuses reads until it is rebuilt after an upgrade."
+          remedy: "Wait for the rebuild. If `trivet view describe` names a correction, make it."
+
+      - alert: TrivetViewOutdated
+        expr: max by (job, code) (trivet_problems{code="VIEW_OUTDATED"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The cluster cannot rebuild a view after an upgrade."
+          remedy: "Make the correction that `trivet view describe` names. The view keeps its former results until then."
+
       - alert: TrivetTransactionStuck
         expr: max by (job, code) (trivet_problems{code="TRANSACTION_STUCK"}) > 0
         for: 1m

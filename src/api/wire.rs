@@ -5,7 +5,8 @@ pub mod wire {
     /// The definitions and descriptions of tables and views.
     pub mod admin {
         pub use trivet_wire::admin::{
-            NewTable, NewView, ShardDetails, TableChange, TableDetails, ViewDetails, ViewDocuments, ViewLag, ViewState,
+            NewTable, NewView, ShardDetails, TableChange, TableDetails, ViewDetails, ViewDocuments, ViewLag,
+            ViewRebuild, ViewState,
         };
     }
 

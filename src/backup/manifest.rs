@@ -143,7 +143,7 @@ pub struct ViewEntry {
     pub replication: u32,
     /// How long replaced versions stay readable, in milliseconds.
     pub history_ms: u64,
-    /// The edition of the view's rules, if the cluster has reported it.
+    /// The edition of the view, if the cluster has reported it. A restore notes that an older one may have had other rows.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition: Option<Edition>,
 }

@@ -189,7 +189,7 @@ async fn settings_and_views_are_restored_into_another_cluster() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_restore_names_a_view_whose_rules_the_backup_does_not_record() {
+async fn a_restore_names_a_view_that_may_have_had_other_rows() {
     let Setup { cluster, client, directory, place } = Setup::new().await;
     client.admin().create_table(NewTable::hash("orders", 1)).await.expect("created");
     let view = r#"{"name":"by_user","kind":"rekeyed","sources":[{"table":"orders","partition_by":"user"}]}"#;
@@ -206,7 +206,7 @@ async fn a_restore_names_a_view_whose_rules_the_backup_does_not_record() {
             .expect("a plan")
             .notes
             .iter()
-            .any(|note| note.contains("rules of edition"))
+            .any(|note| note.contains("the results of this release"))
     };
     assert!(!is_noted().await);
 

@@ -11,7 +11,6 @@ use trivet_wire::proto::v1::{AlterTableRequest, CreateTableRequest, Locality};
 
 use super::edit::{Ttl, parse_ttl};
 use super::loads::{self, SortBy};
-use super::view::serving::{ServingView, ttl_warnings};
 use super::{locality, render};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
@@ -411,11 +410,6 @@ async fn rename(change: &AlterTableRequest, global: &Global) -> Ended<()> {
 /// Alters a table. After a change of the owner, waits up to `wait` until the shards follow it.
 async fn alter(client: &Client, change: &AlterTableRequest, wait: Duration, global: &Global) -> Ended<()> {
     let name = &change.name;
-    if change.default_ttl_ms() > 0 {
-        let views = ServingView::list(client).await?;
-        ttl_warnings(name, views).iter().for_each(|warning| eprintln!("warning: {warning}"));
-    }
-
     let details = client.admin().alter_table_from(change).await?;
     if change.beside.is_none() && (change.replication > 0 || change.read_replicas.is_some()) {
         note_family(client, name).await;

@@ -29,6 +29,7 @@ use crate::policies::rules::{self, RulesAsk};
 use crate::policies::settings::{self, SettingsAsk, ValuesAsk};
 use crate::schema::alter::{self, AlterAsk, RenameAsk};
 use crate::schema::holds::{self, HoldAsk};
+use crate::schema::migration::changed_rows::{self, DigestsAsk};
 use crate::schema::tables::{self, CreateAsk, DropAsk};
 use crate::schema::views;
 use crate::sharding::guests::{self, LeaveAsk};
@@ -98,6 +99,7 @@ async fn answer_at_once(dispatcher: &Dispatcher, kind: &str, body: &[u8]) -> Res
         LinkAsk::KIND => lead(writer, body, |ask| links::change_here(writer, ask)).await,
         MirrorAsk::KIND => lead(writer, body, |ask| mirror::change_here(writer, ask)).await,
         ChangeViewAsk::KIND => lead(writer, body, |ask| views::change_view_here(writer, ask)).await,
+        DigestsAsk::KIND => reply::<DigestsAsk>(changed_rows::digests_here(writer.node(), decode(body)?).await),
         SplitAsk::KIND => lead(writer, body, |ask| splits::split_here(writer, ask)).await,
         MergeAsk::KIND => lead(writer, body, |ask| merges::merge_here(writer, ask)).await,
         MoveAsk::KIND => lead(writer, body, |ask| moves::move_here(writer, ask)).await,

@@ -81,7 +81,7 @@ impl Control {
             spawn(duties::run(control.writer.clone())),
             spawn(duties::check_new_views(control.writer.clone())),
             spawn(duties::lift_fences(control.writer.clone())),
-            spawn(schema::editions::run(control.node.clone())),
+            spawn(schema::migration::run(control.writer.clone(), started)),
             spawn(policies::switches::run(control.writer.clone())),
             spawn(balancer.run()),
             spawn(zones::run(control.writer.clone())),

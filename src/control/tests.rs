@@ -174,8 +174,6 @@ impl Machine {
 /// A cluster of three initial members and the nodes that joined them.
 struct House {
     machines: BTreeMap<NodeId, Machine>,
-    /// The node that reports the version of the first release when it starts.
-    outdated: Option<u64>,
     /// The setting `Sizes::gather_after` of the nodes that start.
     gather_after: Option<Duration>,
     /// The processors of the nodes that report their use. These nodes react to load at once.
@@ -194,7 +192,6 @@ impl House {
         world::enter();
         House {
             machines: FOUNDERS.map(|id| (NodeId(id), Machine::new())).collect(),
-            outdated: None,
             gather_after: None,
             processors: BTreeMap::new(),
             spare: None,
@@ -259,7 +256,7 @@ impl House {
             scrub: ScrubOptions::default(),
             security: None,
             processors,
-            version: if self.outdated == Some(id) { "0.1.0" } else { "test" }.to_owned(),
+            version: "test".to_owned(),
             clock: Clock::system(),
         };
         let started = process.block_on(async {

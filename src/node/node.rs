@@ -228,7 +228,7 @@ impl Node {
     }
 
     /// The component that decides whether a view is fresh enough for a read.
-    pub fn freshness(&self) -> &Freshness {
+    pub fn freshness(&self) -> &Arc<Freshness> {
         &self.freshness
     }
 

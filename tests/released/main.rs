@@ -25,6 +25,7 @@ mod runner;
 mod secured;
 mod sources;
 mod stored;
+mod views;
 mod workloads;
 
 // The test clusters, the self-checking load and the databases come from the cluster tests.
@@ -35,6 +36,9 @@ mod follower;
 mod harness;
 #[path = "../cluster/load.rs"]
 mod load;
+#[path = "../cluster/mirror/pair.rs"]
+#[allow(dead_code, reason = "the cluster tests use the rest")]
+mod pair;
 #[path = "../cluster/links/servers.rs"]
 #[allow(dead_code, reason = "the cluster tests use the rest")]
 mod servers;

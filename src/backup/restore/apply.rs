@@ -6,12 +6,12 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use trivet_base::runtime::{Attempts, Clock};
 use trivet_base::text;
-use trivet_base::types::{Error, Reason, TableId};
+use trivet_base::types::{Reason, TableId};
 use trivet_wire::admin::{NewView, Renaming, TableChange, ViewState};
 
 use super::Restore;
 use super::check::{KEY_SHOWN_MAX, fewer_replicas};
-use super::plan::{Names, PlannedView, RestorePlan};
+use super::plan::{Names, RestorePlan};
 use crate::error::{BackupError, Cause, Result};
 
 /// How long a restored view may take until it is ready.
@@ -126,14 +126,14 @@ impl Restore<'_> {
             let Names { name, staging, .. } = &view.names;
             let request = plan.new_view(view);
             self.meter.set(format!("creating {name}"));
-            let created = match self.create_view(view, request.clone()).await {
+            let created = match admin.create_view(request.clone()).await {
                 Err(error) if error.reason == Reason::NotEnoughNodes && request.replication.is_some() => {
                     self.meter.note(&fewer_replicas(name));
-                    self.create_view(view, NewView { replication: None, ..request }).await
+                    admin.create_view(NewView { replication: None, ..request }).await
                 }
                 created => created,
             };
-            ids.insert(staging, created.map_err(|error| BackupError::from(error).about(name))?);
+            ids.insert(staging, created.map_err(|error| BackupError::from(error).about(name))?.table.table.id);
         }
 
         // The owners come last, because the writes of foreign rows would need notices.
@@ -141,16 +141,6 @@ impl Restore<'_> {
             self.change_locality(table, table.owner_change()).await?;
         }
         Ok(ids)
-    }
-
-    /// Creates a view in its edition, and returns its id.
-    async fn create_view(&self, planned: &PlannedView, request: NewView) -> std::result::Result<TableId, Error> {
-        let admin = self.client.admin();
-        let Some(edition) = planned.view.edition else {
-            return Ok(admin.create_view(request).await?.table.table.id);
-        };
-        admin.restore_view(&planned.names.staging, request, edition).await?;
-        Ok(admin.table(&planned.names.staging).await?.table.id)
     }
 
     /// Gives the staging tables and views their names, and the former ones other names.

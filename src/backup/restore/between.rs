@@ -149,11 +149,8 @@ fn change_note(what: &str) -> String {
 /// The note for a view that differs between the two backups.
 pub fn view_note(state: &StateAtMoment<'_>, name: &str) -> Option<String> {
     let [earlier, later] = [&state.views, &state.later_views].map(|views| views.iter().find(|view| view.name == name));
-    // Older backups record no edition.
-    let has_editions = [earlier, later].iter().flatten().all(|view| view.edition.is_some());
-    let [earlier, later] = [earlier, later].map(|view| {
-        view.map(|view| (&view.definition, view.replication, view.history_ms, view.edition.filter(|_| has_editions)))
-    });
+    let [earlier, later] =
+        [earlier, later].map(|view| view.map(|view| (&view.definition, view.replication, view.history_ms)));
     (state.next.is_some() && earlier != later).then(|| change_note(&format!("the view {name}")))
 }
 

@@ -132,11 +132,7 @@ impl Restore<'_> {
     async fn check_views(&self, plan: &mut RestorePlan<'_>, may_omit: bool) -> Result<()> {
         for view in std::mem::take(&mut plan.views) {
             let request = NewView { dry_run: true, replication: None, ..plan.new_view(&view) };
-            let checked = match view.view.edition {
-                Some(edition) => self.client.admin().restore_view(&view.names.staging, request, edition).await,
-                None => self.client.admin().create_view(request).await.map(drop),
-            };
-            match checked {
+            match self.client.admin().create_view(request).await.map(drop) {
                 // The node checks the definition first. The staging tables do not exist yet.
                 Ok(()) | Err(Error { reason: Reason::UnknownTable, .. }) => plan.views.push(view),
                 Err(_) if view.names.begun.is_some() => plan.views.push(view),

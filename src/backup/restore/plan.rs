@@ -7,10 +7,10 @@ use sha2::{Digest, Sha256};
 use trivet_base::catalog::tables_of_view;
 use trivet_base::text;
 use trivet_base::types::{
-    DeclaredLocality, Edition, Level, Partitioning, SHARDS_MAX, TABLE_NAME_BYTES_MAX, TableDescriptor, TableId,
-    Timestamp,
+    DeclaredLocality, Edition, Partitioning, SHARDS_MAX, TABLE_NAME_BYTES_MAX, TableDescriptor, TableId, Timestamp,
 };
 use trivet_client::leftovers::{REPLACED, STAGING, is_leftover, is_staging};
+use trivet_client::orders::schema::completed_view;
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
 use trivet_wire::admin::{NewTable, NewView, Renaming, TableChange, ViewDetails};
 
@@ -185,7 +185,7 @@ impl<'a> RestorePlan<'a> {
             plan.notes.extend(between::check_unrecorded_role(job, backups, state, moment).await?);
         }
 
-        plan.add_views(state, request, &existing)?;
+        plan.add_views(state, request, &existing, Edition::of_level(job.client.level()))?;
         plan.check_free(request, &existing)?;
 
         // The cluster's other views of a replaced table are created again, over the restored table.
@@ -195,7 +195,6 @@ impl<'a> RestorePlan<'a> {
             plan.add_view(view, &name, &existing);
         }
 
-        plan.choose_editions(job, Edition::of_version(&state.base.manifest.trivet)).await?;
         plan.note_left_out(state, request, &existing);
         Ok(plan)
     }
@@ -255,58 +254,13 @@ impl<'a> RestorePlan<'a> {
         Ok(views)
     }
 
-    /// Keeps the edition of a view only if it is an older one and the cluster can create it. Other views get the
-    /// default. `newest_of_release` is the newest edition of the release that has written the backup.
-    async fn choose_editions(&mut self, job: &Restore<'_>, newest_of_release: Edition) -> Result<()> {
-        let admin = job.client.admin();
-        let can_choose = job.client.level() >= Level::RESTORED_EDITIONS;
-        let of_cluster = Edition::of_level(job.client.level());
-        for PlannedView { names, view } in &mut self.views {
-            // Without a recorded edition, a view keeps that of the view which it replaces, if their sources agree.
-            if can_choose && view.edition.is_none() && names.former.is_some() {
-                let former = admin.views().await?.into_iter().find(|former| former.table.table.name == names.name);
-                let definition: Option<serde_json::Value> =
-                    former.and_then(|former| serde_json::from_str(&former.definition).ok());
-                if definition.is_some_and(|definition| definition["sources"] == view.definition["sources"]) {
-                    view.edition = admin.view_editions().await?.remove(&names.name);
-                }
-            }
-
-            // Version 0.5 has given such a view the fifth edition. The sixth would change more of its rows.
-            if view.edition.is_none() && can_choose {
-                let edition = newest_of_release.max(Edition::Fifth).min(of_cluster);
-                view.edition = Some(edition);
-                self.notes.push(format!(
-                    "the view {} gets the rules of edition {}, because the backup does not record its own. If an older \
-                     release has created it, it now orders times by time and contains rows with a time to live, and its \
-                     `where` may select others",
-                    names.name,
-                    u32::from(edition)
-                ));
-            }
-
-            let older = view.edition.filter(|edition| *edition < Edition::NEWEST);
-            if view.edition.is_some_and(|edition| edition > of_cluster || (!can_choose && edition != of_cluster)) {
-                self.notes.push(format!(
-                    "the view {} may get other rows: it keeps the rules of its release only in a restore after \
-                     `trivet cluster upgrade`",
-                    names.name
-                ));
-            }
-            view.edition = older.filter(|_| can_choose);
-        }
-        Ok(())
-    }
-
     fn over_staging_tables(&self, view: &ViewEntry) -> serde_json::Value {
         let names = self.tables.iter().map(|table| (table.names.name.as_str(), table.names.staging.as_str()));
         with_sources(&view.definition, &names.collect())
     }
 
     fn add_view(&mut self, view: ViewEntry, name: &str, existing: &ExistingTables) {
-        let older = view.edition.filter(|edition| *edition < Edition::NEWEST);
-        let suffix = older.map(|edition| u32::from(edition).to_string()).unwrap_or_default();
-        let content = format!("{}{suffix}", self.over_staging_tables(&view));
+        let content = self.over_staging_tables(&view).to_string();
         let names = Names::new(&view.name, name, &content, existing);
         self.views.push(PlannedView { names, view });
     }
@@ -367,6 +321,7 @@ impl<'a> RestorePlan<'a> {
         state: &StateAtMoment<'_>,
         request: &RestoreRequest,
         existing: &ExistingTables,
+        edition: Edition,
     ) -> Result<()> {
         let is_named = !request.tables.is_empty();
         for view in &state.views {
@@ -401,7 +356,17 @@ impl<'a> RestorePlan<'a> {
                 }
                 Some(source) => self.notes.push(format!("the view {name} is left out with its source {source}")),
                 None => {
-                    let definition = with_sources(&view.definition, &restored);
+                    let mut definition = view.definition.clone();
+                    if view.edition.is_none_or(|recorded| recorded < edition) {
+                        let completed = completed_view(&definition.to_string());
+                        definition = completed.and_then(|it| serde_json::from_str(&it).ok()).unwrap_or(definition);
+                        self.notes.push(format!(
+                            "the view {name} gets the results of this release, which can differ from those of the \
+                             release that made the backup"
+                        ));
+                    }
+
+                    let definition = with_sources(&definition, &restored);
                     self.notes.extend(between::view_note(state, &view.name));
                     self.add_view(ViewEntry { definition, ..view.clone() }, name, existing);
                 }

@@ -13,7 +13,7 @@ use super::zones::ZonesRow;
 use crate::access::{Approvals, Policy};
 use crate::keyspace::{Layout, ShardMap};
 use crate::types::{
-    ClusterId, Edition, Incarnation, LinkRow, MirrorRow, NodeId, ReplicaDescriptor, ReplicaRole, Rule, SeenRequests,
+    ClusterId, Incarnation, LinkRow, MirrorRow, NodeId, ReplicaDescriptor, ReplicaRole, Rule, SeenRequests,
     ShardDescriptor, ShardId, TableDescriptor, TableId, TableState, Takeovers, Timestamp, WriteFloor,
 };
 
@@ -111,12 +111,6 @@ impl Directory {
     /// All nodes by id.
     pub fn nodes(&self) -> impl Iterator<Item = &NodeRow> {
         self.nodes.values().map(|stored| &stored.row)
-    }
-
-    /// The newest edition of the view rules that all nodes and the feature level support.
-    pub fn edition(&self) -> Edition {
-        let known = self.nodes().map(|row| Edition::of_version(&row.version)).min().unwrap_or_default();
-        known.min(Edition::of_level(self.level().level))
     }
 
     /// The data directory that was last decommissioned under this node id, if any.

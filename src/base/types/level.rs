@@ -21,8 +21,6 @@ impl Level {
     pub const TRANSACTIONS: Level = Level(3);
     /// From this level on, a mirror gets its primary's leases, daily counts, request ids, source ages and view editions.
     pub const MIRROR_PROMISES: Level = Level(4);
-    /// From this level on, a restore can choose the edition of a view.
-    pub const RESTORED_EDITIONS: Level = Level(4);
     /// From this level on, new views order texts that are times by time.
     pub const TIME_ORDER: Level = Level(4);
     /// From this level on, new views follow [`Edition::Sixth`](super::Edition::Sixth).

@@ -19,6 +19,7 @@ mod limits;
 mod link;
 mod locality;
 mod lookup;
+mod migration;
 mod mirror;
 mod older;
 mod outage;
@@ -59,6 +60,7 @@ pub use link::{
 };
 pub use locality::{DeclaredLocalities, DeclaredLocality};
 pub use lookup::{Lookup, ViewKey, ViewRow};
+pub use migration::{ChangedRows, Migration, MigrationObstacle};
 pub use mirror::{
     CopiedPeriod, CutSchema, IDEMPOTENCY_TABLE, LEASES_TABLE, MIRROR_HOLD_MS_DEFAULT, MirrorCause, MirrorChange,
     MirrorCut, MirrorFacts, MirrorReport, MirrorRole, MirrorRow, MirrorSchema, MirrorState, MirrorStatus,

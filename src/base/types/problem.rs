@@ -163,6 +163,10 @@ codes! {
     TimeoutsHeld = "TIMEOUTS_HELD", Warning, "The data has gone back in time, so the older timeouts of checkouts wait.",
         "List their unpaid orders with `trivet order expire --release --dry-run`. Enter the payments that the cluster \
          has lost, then run `trivet order expire --release`.";
+    ViewUnavailable = "VIEW_UNAVAILABLE", Error, "A view refuses reads until it is rebuilt after an upgrade.",
+        "Wait for the rebuild. If `trivet view describe` names a correction, make it.";
+    ViewOutdated = "VIEW_OUTDATED", Warning, "The cluster cannot rebuild a view after an upgrade.",
+        "Make the correction that `trivet view describe` names. The view keeps its former results until then.";
 }
 
 impl ProblemCode {

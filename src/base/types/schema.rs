@@ -1,11 +1,16 @@
 //! Descriptors of tables, views, shards and replicas in the catalog.
 
-use super::{Edition, Epoch, Error, Incarnation, NodeId, Reason, ReplicaId, Result, ShardId, TableId};
+use std::time::Duration;
+
+use super::{Edition, Epoch, Error, Incarnation, Migration, NodeId, Reason, ReplicaId, Result, ShardId, TableId};
 
 /// Longest table name, in bytes.
 pub const TABLE_NAME_BYTES_MAX: usize = 128;
 /// The name of the table of a queue begins with this.
 pub const QUEUE_TABLE_PREFIX: &str = "queue.";
+
+/// Retry delay for clients that read a retired view.
+const RETIRED_RETRY: Duration = Duration::from_secs(1);
 
 /// Checks a table name: 1 to [`TABLE_NAME_BYTES_MAX`] characters of `a-z A-Z 0-9 _ - .`, the first a letter or a digit.
 /// Other characters would be awkward in a shell, a URL, a path or a metric label.
@@ -117,9 +122,22 @@ pub struct ViewDescriptor {
     /// Edition of the rules by which documents become rows of the view.
     #[serde(default, skip_serializing_if = "Edition::is_first")]
     pub edition: Edition,
+    /// The state of the view's migration to a newer edition, if it has had one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub migration: Option<Migration>,
 }
 
 impl ViewDescriptor {
+    /// Whether the view follows its sources: it is neither paused nor of a retired edition.
+    pub fn is_maintained(&self) -> bool {
+        !self.paused && !self.edition.is_retired()
+    }
+
+    /// Whether the view is a replacement that the cluster has begun by itself.
+    pub fn is_automatic(&self) -> bool {
+        self.replaces.is_some() && self.migration == Some(Migration::Automatic)
+    }
+
     /// Whether the view advances from one snapshot of its tables to the next. Each read asks this, so it does not parse.
     pub fn has_cuts(&self) -> bool {
         self.definition.ends_with(r#","whole_transactions":true}"#)
@@ -300,6 +318,32 @@ impl TableDescriptor {
     /// Whether this is a view [with cuts](ViewDescriptor::has_cuts).
     pub fn has_cuts(&self) -> bool {
         self.view.as_ref().is_some_and(ViewDescriptor::has_cuts)
+    }
+
+    /// Whether this is an [automatic](ViewDescriptor::is_automatic) replacement of a view.
+    pub fn is_automatic(&self) -> bool {
+        self.view.as_ref().is_some_and(ViewDescriptor::is_automatic)
+    }
+
+    /// Whether this is a view of a [retired](Edition::is_retired) edition.
+    pub fn is_retired(&self) -> bool {
+        self.view.as_ref().is_some_and(|view| view.edition.is_retired())
+    }
+
+    /// Refuses a retired view. Its rows no longer follow their sources, and this build cannot decode all their keys.
+    pub fn check_not_retired(&self) -> Result<()> {
+        let name = &self.name;
+        let text = match self.view.as_ref().filter(|view| view.edition.is_retired()).map(|view| &view.migration) {
+            None => return Ok(()),
+            Some(Some(Migration::Stopped { .. })) => format!(
+                "the view {name} could not be rebuilt after an upgrade: `trivet view describe {name}` names the correction"
+            ),
+            Some(_) => format!(
+                "the view {name} is being rebuilt after an upgrade: try again later; `trivet view describe {name}` shows \
+                 its state"
+            ),
+        };
+        Err(Error::new(Reason::ViewBehind, text).with_retry_after(RETIRED_RETRY))
     }
 
     /// Refuses a view or the system table, which writes and their conditions cannot name.

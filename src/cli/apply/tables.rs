@@ -16,7 +16,7 @@ use super::plan::ApplyPlan;
 use crate::common::exit::Ended;
 use crate::common::{text, time};
 use crate::view::replacement::assess_replacement;
-use crate::view::serving::{ServingView, read_definition, ttl_warnings};
+use crate::view::serving::{ServingView, read_definition};
 
 /// Creates and alters tables.
 pub fn tables(plan: &mut ApplyPlan<'_>) -> Ended<()> {
@@ -51,11 +51,6 @@ pub fn tables(plan: &mut ApplyPlan<'_>) -> Ended<()> {
                     read_replica_zone: moves_readers.then(|| new.read_replica_zone.clone().unwrap_or_default()),
                     ..Default::default()
                 };
-                if differs("ttl") && ttl_ms.is_some() {
-                    let views = plan.names(ObjectKind::View).filter_map(|view| plan.object(ObjectKind::View, view));
-                    let warnings = ttl_warnings(name, views.filter_map(ServingView::from_object));
-                    warnings.into_iter().for_each(|warning| plan.warn(place, warning));
-                }
                 alter(plan, ObjectKind::Table, &old, &desired, request)?;
             }
         }

@@ -27,21 +27,6 @@ pub fn lines(view: &ViewDetails) -> String {
         ));
     }
 
-    if found.unfit_until_rebuilt > 0 {
-        output.push_str(&format!(
-            "  {} of them would be accepted by the current rules; to use these, run \
-             `trivet view rebuild {name}` at the newest feature level\n",
-            found.unfit_until_rebuilt
-        ));
-    }
-    if found.changed_by_rebuild > 0 {
-        output.push_str(&format!(
-            "  it follows older rules for `where`, the order of times or times to live; the current rules give another \
-             result for {}; to use them, run `trivet view rebuild {name}` at the newest feature level\n",
-            text::count(found.changed_by_rebuild, "document")
-        ));
-    }
-
     output.extend(found.mismatches().into_iter().map(|warning| format!("  WARNING: {warning}\n")));
     output
 }

@@ -59,7 +59,9 @@ pub fn views(list: &[ViewDetails]) -> String {
         ]);
     }
 
-    let odd: String = list.iter().filter_map(documents::line).collect();
+    let mut odd: String = list.iter().filter_map(documents::line).collect();
+    let unfinished = list.iter().filter_map(|view| view.rebuild.as_ref()).filter(|it| it.changed_rows.is_none());
+    odd.extend(unfinished.map(|rebuild| format!("{}\n", text::show(rebuild.summary.as_bytes()))));
     if odd.is_empty() { table.render() } else { format!("{}\n{odd}", table.render()) }
 }
 
@@ -67,7 +69,7 @@ pub fn views(list: &[ViewDetails]) -> String {
 pub fn view(view: &ViewDetails) -> String {
     let table = &view.table.table;
     format!(
-        "view {} (id {}): {}, {} from {}, {}, {} each, history {}\n{}{}{}\n{}\n{}",
+        "view {} (id {}): {}, {} from {}, {}, {} each, history {}\n{}{}{}{}\n{}\n{}",
         table.name,
         table.id.0,
         view.state.as_str(),
@@ -78,10 +80,18 @@ pub fn view(view: &ViewDetails) -> String {
         show_duration_ms(table.history_ms),
         missing_copies(table),
         lags(view),
+        rebuild(view),
         documents::lines(view),
         definition(view),
         shards(std::slice::from_ref(&view.table))
     )
+}
+
+/// The line about the rebuild that an upgrade has caused, if there is one.
+fn rebuild(view: &ViewDetails) -> String {
+    let Some(rebuild) = &view.rebuild else { return String::new() };
+    let label = if rebuild.is_stopped { "WARNING: " } else { "" };
+    format!("  {label}{}\n", text::show(rebuild.summary.as_bytes()))
 }
 
 /// Lines about the view's lag: the sources with changes that it has not applied yet. Empty if the lag was not
@@ -141,7 +151,7 @@ pub fn view_json(view: &ViewDetails) -> Value {
         json!({"table": lag.table, "building": lag.building, "stopped_at": stopped_at})
     };
     let definition = parsed(view).unwrap_or_else(|| Value::from(view.definition.clone()));
-    json!({
+    let mut output = json!({
         "name": view.table.table.name,
         "state": view.state.as_str(),
         "sources": view.sources,
@@ -150,7 +160,12 @@ pub fn view_json(view: &ViewDetails) -> Value {
         "warnings": view.warnings(),
         "definition": definition,
         "table": table_json(&view.table),
-    })
+    });
+    if let Some(rebuild) = &view.rebuild {
+        output["rebuild"] =
+            json!({"summary": rebuild.summary, "stopped": rebuild.is_stopped, "changed_rows": rebuild.changed_rows});
+    }
+    output
 }
 
 fn bad_document_json(document: &BadDocumentDetails) -> Value {
@@ -351,6 +366,7 @@ mod tests {
             state,
             lags,
             documents: None,
+            rebuild: None,
         }
     }
 

@@ -72,8 +72,7 @@ pub struct Create {
 ///
 /// Reads get the old rows until the new ones are complete and verified; then the view switches over at once. You do not
 /// need a rebuild to fix rows that differ: the cluster repairs them automatically, and so does `view verify --repair`.
-/// A view that an older release has created follows the current rules after a rebuild. To abort the rebuild, drop
-/// NAME.next.
+/// To abort the rebuild, drop NAME.next.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
     after_help = "Examples:\n  trivet view rebuild orders_by_user --wait\n  trivet view rebuild orders_by_user --dry-run"

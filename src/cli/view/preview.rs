@@ -40,7 +40,6 @@ impl PreviewSample {
         }
 
         let mut preview = Preview::compile(&definition, edition)?;
-        let has_expiring_rows = edition.has_expiring_rows();
         let mut complete = true;
         for (number, source) in definition.source_tables().into_iter().enumerate() {
             // One more row shows whether the sample is the whole table.
@@ -49,9 +48,7 @@ impl PreviewSample {
             while let Some(page) = scan.next_page().await? {
                 for row in page.body.rows {
                     read += 1;
-                    if let Some(value) =
-                        row.value.filter(|_| read <= rows_max && (has_expiring_rows || row.expires_ms.is_none()))
-                    {
+                    if let Some(value) = row.value.filter(|_| read <= rows_max) {
                         preview.add(number, &row.key, &value);
                     }
                 }

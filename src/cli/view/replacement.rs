@@ -9,6 +9,11 @@ use super::serving::ServingView;
 
 /// Compares the two definitions on the first rows of their sources.
 pub async fn assess_replacement(client: &Client, old: &ServingView, new: &Definition) -> ReplacementRisks {
+    // A retired view serves no rows, so it can lose none.
+    if old.edition.is_retired() {
+        return ReplacementRisks::default();
+    }
+
     let error = match sample(client, old, new).await {
         Ok(sample) => {
             let mut risks = sample.risks();

@@ -3,11 +3,9 @@
 use std::collections::BTreeMap;
 
 use trivet_base::types::{Edition, Error, Kind, Reason, Result};
-use trivet_wire::admin::NewView;
-use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{ListObjectsRequest, ListObjectsResponse, RunStepRequest, Step};
 
-use crate::admin::{Admin, Presence};
+use crate::admin::Admin;
 use crate::channel::unary::CallKind;
 
 impl Admin {
@@ -38,17 +36,6 @@ impl Admin {
     pub async fn view_editions(&self) -> Result<BTreeMap<String, Edition>> {
         let objects = self.objects().await?.objects;
         Ok(objects.into_iter().filter_map(|object| Some((object.name, Edition::from(object.edition?)))).collect())
-    }
-
-    /// Like [`Admin::create_view`], for the view `name` that follows the rules of this edition.
-    pub async fn restore_view(&self, name: &str, view: NewView, edition: Edition) -> Result<()> {
-        let dry_run = view.dry_run;
-        let step = Some(Step { expected: Vec::new(), request: Some(Request::CreateView(view.encode())) });
-        self.send_step(&RunStepRequest { step, mirror: None, view_edition: Some(edition.into()) }).await?;
-        if !dry_run {
-            self.wait_for_map(name, Presence::Present).await;
-        }
-        Ok(())
     }
 
     /// A step can be repeated, so an undetermined attempt counts as an outage, after which another node gets it.

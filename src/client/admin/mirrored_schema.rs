@@ -67,12 +67,7 @@ impl MirroredSchema {
         Ok(())
     }
 
-    /// Like [`Admin::create_view`].
-    pub async fn create_view(&self, view: NewView) -> Result<()> {
-        self.copy_view(view, None).await
-    }
-
-    /// Like [`MirroredSchema::create_view`]. With an edition, the view follows its rules.
+    /// Like [`Admin::create_view`], for a copy of a view that has this edition on the primary.
     pub async fn copy_view(&self, view: NewView, edition: Option<Edition>) -> Result<()> {
         let step = self.step(Request::CreateView(view.encode()));
         self.admin.send_step(&v1::RunStepRequest { view_edition: edition.map(u32::from), ..step }).await

@@ -502,6 +502,7 @@ fn view(name: &str) -> ViewDetails {
         state: ViewState::Building,
         lags: None,
         documents: None,
+        rebuild: None,
     }
 }
 

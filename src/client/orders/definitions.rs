@@ -46,12 +46,29 @@ pub(super) fn difference(needed: &str, definition: &str, sources: &[String]) -> 
     }
 
     let mut aggregates = needed["aggregates"].as_object().into_iter().flatten();
-    // The view of a released build lacks the sum of the credit notes. Totals then report it as unknown.
+    // A file of 0.4.0 declares the view without the sum of the credit notes. Totals then report it as unknown.
     let may_lack = |name: &str| name == CREDIT_FIELD && found["aggregates"][name].is_null();
     if aggregates.any(|(name, function)| found["aggregates"][name] != *function && !may_lack(name)) {
         return other("aggregates");
     }
     None
+}
+
+/// The canonical `definition` with the aggregates of the `needed` one that it lacks. `None` if it lacks none, or if it
+/// differs in more than that.
+pub(super) fn completed(needed: &str, definition: &str) -> Option<String> {
+    let mut found: Value = serde_json::from_str(definition).ok()?;
+    let tables = found["sources"].as_array()?.iter().filter_map(|source| source["table"].as_str());
+    if difference(needed, definition, &Vec::from_iter(tables.map(str::to_owned))).is_some() {
+        return None;
+    }
+
+    let aggregates = found.get_mut("aggregates")?.as_object_mut()?;
+    let present = aggregates.len();
+    for (name, function) in parse(needed)["aggregates"].as_object()? {
+        aggregates.entry(name).or_insert_with(|| function.clone());
+    }
+    (aggregates.len() > present).then(|| found.to_string())
 }
 
 /// Reads one of the definitions in `schema`. They have one field on each line, with a value that is also valid JSON.
@@ -87,6 +104,20 @@ mod tests {
         *found.pointer_mut(path).expect("a field") = value;
         let sources: Vec<String> = sources.iter().map(|&name| name.to_owned()).collect();
         difference(VIEWS[view].1, &found.to_string(), &sources).unwrap_or_default()
+    }
+
+    #[test]
+    fn totals_without_credit_notes_are_completed_and_keep_their_additions() {
+        let mut old = parse(VIEWS[1].1);
+        old["aggregates"].as_object_mut().expect("an object").remove(CREDIT_FIELD);
+        old["aggregates"]["largest"] = "max(amount)".into();
+
+        let new = completed(VIEWS[1].1, &old.to_string()).expect("completed");
+        assert!(new.contains(r#""largest":"max(amount)","trivet_credit":"sum(trivet_credit)""#), "{new}");
+        assert_eq!(completed(VIEWS[1].1, &new), None);
+
+        old["sources"][0]["table"] = "sales".into();
+        assert_eq!(completed(VIEWS[1].1, &old.to_string()), None, "the view of another program");
     }
 
     #[test]

@@ -172,6 +172,15 @@ pub fn is_view(name: &str) -> bool {
     all_views().any(|(view, _)| view == name)
 }
 
+/// Today's form of a view that the [`set_up`] of an older release has created, with the additions of its users. `None`
+/// for any other canonical definition.
+#[doc(hidden)]
+pub fn completed_view(definition: &str) -> Option<String> {
+    let found: serde_json::Value = serde_json::from_str(definition).ok()?;
+    let (_, needed) = all_views().find(|(name, _)| found["name"] == *name)?;
+    definitions::completed(needed, definition)
+}
+
 fn all_views() -> impl Iterator<Item = (&'static str, &'static str)> {
     VIEWS.into_iter().chain([ARCHIVE_VIEW]).chain(INDEX_VIEWS)
 }

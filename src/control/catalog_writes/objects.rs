@@ -45,10 +45,11 @@ pub fn find(directory: &Directory, kind: ObjectKind, name: &str) -> Option<Catal
             if is_replacement || entry.descriptor.view.is_some() != (kind == ObjectKind::View) {
                 return None;
             }
-            object.edition = entry.descriptor.view.as_ref().map(|view| view.edition.min(directory.edition()).into());
+            object.edition = entry.descriptor.view.as_ref().map(|view| view.edition.into());
 
-            // While a view is being replaced, describe its replacement under the view's name.
-            let next = directory.table_by_name(&name_of_next(name));
+            // While a view is being replaced, describe its replacement under the view's name. An automatic one
+            // is state that the cluster changes by itself.
+            let next = directory.table_by_name(&name_of_next(name)).filter(|next| !next.descriptor.is_automatic());
             if let Some(next) = next.filter(|next| replaced_by(next) == Some(entry.descriptor.id)) {
                 object.replaced = definition_of(&entry.descriptor).to_string();
                 object.replaced_paused = entry.descriptor.view.as_ref().is_some_and(|view| view.paused);

@@ -3,9 +3,9 @@
 pub mod alter;
 mod declared;
 pub mod documents;
-pub mod editions;
 pub mod holds;
 pub mod locality;
+pub mod migration;
 pub mod owner_samples;
 pub mod tables;
 pub mod view_details;

@@ -9,8 +9,8 @@ use trivet_base::catalog::change::{self, Creation, LocalityChange, REPLICATION_D
 use trivet_base::catalog::{Directory, HistoryRow, NodeState, TableEntry};
 use trivet_base::runtime::{Attempts, Instant};
 use trivet_base::types::{
-    Edition, Error, NodeId, Partitioning, Reason, Result, ShardDescriptor, ShardId, TableDescriptor, TableId,
-    Timestamp, ViewDescriptor,
+    Edition, Error, Migration, NodeId, Partitioning, Reason, Result, ShardDescriptor, ShardId, TableDescriptor,
+    TableId, Timestamp, ViewDescriptor,
 };
 use trivet_node::Node;
 use trivet_node::peers::ask::Question;
@@ -59,7 +59,7 @@ pub struct CreateAsk {
     /// For a view: its definition in canonical form.
     #[serde(default)]
     definition: Option<String>,
-    /// For a view: its edition, unless that is the newest one.
+    /// For a view: its edition. A node of 0.6.0 omits that of the feature level.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     edition: Option<Edition>,
     /// For a view: the names of its sources.
@@ -77,6 +77,9 @@ pub struct CreateAsk {
     /// The path of the owner.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     owner: Option<String>,
+    /// The view that the new one migrates, as the leader has seen it. Such a request never leaves the leader.
+    #[serde(skip)]
+    migrates: Option<TableDescriptor>,
 }
 
 impl Question for CreateAsk {
@@ -104,7 +107,28 @@ impl CreateAsk {
             empties: false,
             beside: None,
             owner: None,
+            migrates: None,
         }
+    }
+
+    /// The request that builds a view again in another edition, with its settings and as many shards. A replacement is
+    /// built again under its own name; any other view gets an automatic one.
+    pub fn migrating(view: &TableEntry, definition: String, edition: Edition) -> CreateAsk {
+        let table = &view.descriptor;
+        let settings = NewTable {
+            replication: None,
+            read_replicas: table.read_replicas,
+            read_replica_zone: table.read_replica_zone.clone(),
+            ..NewTable::hash(table.name.clone(), view.shards.len().min(change::SHARDS_MAX) as u32)
+        };
+        let replaces = table.view.as_ref().is_some_and(|view| view.replaces.is_none());
+        let request = CreateAsk::from_request(settings).deriving(definition, Vec::new(), None, replaces);
+        CreateAsk { migrates: Some(table.clone()), ..request.in_edition(edition) }
+    }
+
+    /// The same request, for a table that has only voters.
+    pub fn without_read_replicas(self) -> CreateAsk {
+        CreateAsk { read_replicas: 0, read_replica_zone: None, ..self }
     }
 
     /// Turns the request into one for an empty table that takes the place of the one with the same name. It gets as
@@ -126,13 +150,35 @@ impl CreateAsk {
         CreateAsk { definition: Some(definition), sources, history_ms, replaces, ..self }
     }
 
-    /// Chooses the edition of a view. `None` means the newest one.
-    pub fn in_edition(self, edition: Option<Edition>) -> CreateAsk {
-        CreateAsk { edition, ..self }
+    /// Chooses the edition of a view.
+    pub fn in_edition(self, edition: Edition) -> CreateAsk {
+        CreateAsk { edition: Some(edition), ..self }
+    }
+
+    /// The name under which the table or view is created.
+    fn new_name(&self) -> String {
+        if self.replaces { change::name_of_next(&self.name) } else { self.name.clone() }
+    }
+
+    /// Whether the new view takes the name of a replacement that no operator waits for: an automatic or a retired one.
+    fn supersedes(&self, directory: &Directory) -> bool {
+        let Some(holder) = directory.table_by_name(&self.new_name()).map(|entry| &entry.descriptor) else {
+            return false;
+        };
+        let is_replacement = holder.view.as_ref().is_some_and(|view| view.replaces.is_some());
+        match &self.migrates {
+            Some(migrated) => migrated.id == holder.id,
+            None => self.replaces && is_replacement && (holder.is_automatic() || holder.is_retired()),
+        }
     }
 
     /// The existing table or view that the new one replaces, if any.
     fn former<'a>(&self, directory: &'a Directory) -> Result<Option<&'a TableDescriptor>> {
+        if let Some(seen) = &self.migrates {
+            let changed = || Error::new(Reason::Conflict, format!("the view {} has changed meanwhile", seen.name));
+            return directory.descriptor(seen.id).filter(|now| *now == seen).ok_or_else(changed).map(Some);
+        }
+
         Ok(if self.replaces {
             Some(&change::view_named(directory, &self.name)?.descriptor)
         } else if self.empties {
@@ -159,6 +205,15 @@ impl CreateAsk {
     /// The view's descriptor, with the ids that its sources have now. `None` for an ordinary table.
     fn view(&self, directory: &Directory, replaces: Option<TableId>) -> Result<Option<ViewDescriptor>> {
         let Some(definition) = self.definition.clone() else { return Ok(None) };
+        let edition = self.edition.unwrap_or_else(|| Edition::of_level(directory.level().level));
+        if let Some(old) = self.migrates.as_ref().and_then(|table| table.view.as_ref()) {
+            let new = ViewDescriptor { definition, sources: old.sources.clone(), edition, ..ViewDescriptor::default() };
+            return Ok(Some(match old.replaces {
+                Some(_) => ViewDescriptor { replaces: old.replaces, paused: old.paused, ..new },
+                None => ViewDescriptor { replaces, migration: Some(Migration::Automatic), ..new },
+            }));
+        }
+
         let mut sources = Vec::with_capacity(self.sources.len());
         for name in &self.sources {
             let source = directory.table_by_name(name).ok_or_else(|| {
@@ -168,7 +223,6 @@ impl CreateAsk {
             sources.push(source.descriptor.id);
         }
 
-        let edition = self.edition.unwrap_or_else(|| directory.edition());
         // An operator who replaces a paused view wants the new one built. A step of a plan must not end a pause.
         let former = replaces.and_then(|former| directory.descriptor(former)?.view.as_ref());
         let paused = former.is_some_and(|former| former.paused) && Conditions::current().is_some();
@@ -295,7 +349,7 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
         let hosts = Hosts::choose(living, draining, silent, replication, request.read_replicas)?;
 
         let new = change::NewTable {
-            name: if request.replaces { change::name_of_next(&request.name) } else { request.name.clone() },
+            name: request.new_name(),
             partitioning: request.partitioning.clone(),
             shards: match request.shards {
                 0 if splits_busy_tables(node) => 1,
@@ -310,7 +364,7 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
             history_ms: history_ms.unwrap_or(HISTORY_MS_DEFAULT),
             default_ttl_ms: request.default_ttl_ms.or(former.and_then(|former| former.default_ttl_ms)),
             view: request.view(directory, former.map(|former| former.id))?,
-            empties: request.empties,
+            empties: request.empties || request.supersedes(directory),
         };
 
         let relatives = Relatives::of(node, directory, &new, request.beside.as_deref());

@@ -19,6 +19,7 @@ use crate::catalog_writes::revisions::wait_for_newest;
 use crate::handle::Control;
 use crate::requests::CHANGE_TIMEOUT;
 use crate::schema::documents::documents_of;
+use crate::schema::migration;
 use crate::schema::tables::{table_details, tables};
 use crate::schema::view_samples::{hidden_rows, sample_existing_view};
 
@@ -54,6 +55,9 @@ pub fn described_view(request: &DescribeViewRequest) -> Result<(String, Option<D
 pub async fn describe_view(node: &Node, name: &str) -> Result<ViewDetails> {
     let (entry, view) = view_named(node, name).await?;
     let mut details = view_details(node, table_details(node, &entry), state_of(&view));
+    if view.edition.is_retired() {
+        return Ok(details);
+    }
 
     let sections = sections_of(node, &entry).await?;
     let mut lags = Vec::new();
@@ -83,7 +87,8 @@ pub async fn describe_view(node: &Node, name: &str) -> Result<ViewDetails> {
 /// All views, without their lags.
 pub async fn views(node: &Node) -> Vec<ViewDetails> {
     let directory = node.directory();
-    let views: Vec<_> = directory.tables().filter(|entry| entry.descriptor.view.is_some()).cloned().collect();
+    let is_examined = |entry: &&Arc<TableEntry>| entry.descriptor.view.is_some() && !entry.descriptor.is_retired();
+    let views: Vec<_> = directory.tables().filter(is_examined).cloned().collect();
     let mut documents = documents_of(node, &views, ALL_DOCUMENTS_TIME, None).await;
     let details = |table: TableDetails| {
         let state = state_of(table.table.view.as_ref()?);
@@ -131,13 +136,15 @@ pub(super) fn view_details(node: &Node, table: TableDetails, state: ViewState) -
     let view = table.table.view.clone();
     let sources = view.iter().flat_map(|view| &view.sources).filter_map(|source| name_of(node, *source)).collect();
     let definition = view.map(|view| view.definition).unwrap_or_default();
-    ViewDetails { table, definition, sources, state, lags: None, documents: None }
+    let rebuild = migration::findings::of_view(&node.directory(), &table.table);
+    ViewDetails { table, definition, sources, state, lags: None, documents: None, rebuild }
 }
 
 /// The state that clients see. A pause hides the other states.
 pub(super) fn state_of(view: &ViewDescriptor) -> ViewState {
     match view {
         ViewDescriptor { paused: true, .. } => ViewState::Paused,
+        _ if view.edition.is_retired() => ViewState::Rebuilding,
         ViewDescriptor { ready: true, .. } => ViewState::Ready,
         ViewDescriptor { rebuilding: true, .. } => ViewState::Rebuilding,
         _ => ViewState::Building,

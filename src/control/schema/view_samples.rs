@@ -89,7 +89,7 @@ async fn survey(node: &Node, definition: &Definition, edition: Edition) -> Resul
     let mut found = Vec::new();
     for (source, surveyor) in definition.sources.iter().zip(surveyors) {
         let visit = move |surveyor: &mut Surveyor, row: &Row| {
-            if let Some(document) = document_of(row, edition) {
+            if let Some(document) = row.value.as_deref() {
                 surveyor.add(&row.key, document);
             }
             true
@@ -116,7 +116,7 @@ pub async fn hidden_rows(node: &Node, definition: &Definition, edition: Edition)
     for (number, source) in definition.sources.iter().enumerate().filter(|(_, source)| source.joins.is_empty()) {
         let projector = projector.clone();
         let visit = move |search: &mut SharedTagSearch, row: &Row| {
-            let Some(document) = document_of(row, edition) else { return true };
+            let Some(document) = row.value.as_deref() else { return true };
             search.add(&row.key, &projector.contributions(number, &row.key, document).unwrap_or_default())
         };
 
@@ -131,7 +131,7 @@ pub async fn hidden_rows(node: &Node, definition: &Definition, edition: Edition)
 
 /// Warnings about the rows of the `replaced` view that the new definition loses.
 async fn lost_rows(node: &Node, definition: &Definition, replaced: Option<&ViewDescriptor>) -> Result<Vec<String>> {
-    let Some(replaced) = replaced.cloned() else { return Ok(Vec::new()) };
+    let Some(replaced) = replaced.filter(|view| !view.edition.is_retired()).cloned() else { return Ok(Vec::new()) };
     let old = Definition::parse_without_expressions(&replaced.definition)?;
     let new = definition.clone();
     let level = node.directory().level().level;
@@ -200,10 +200,6 @@ async fn visit_page<S: Send + 'static>(
         Ok((state, continues))
     });
     visited.await
-}
-
-fn document_of(row: &Row, edition: Edition) -> Option<&[u8]> {
-    row.value.as_deref().filter(|_| edition.has_expiring_rows() || row.expires_ms.is_none())
 }
 
 /// Calls `visit` for the first rows of a table until it returns false, on the threads for views. Returns the state, and

@@ -57,6 +57,7 @@ pub async fn verify_view(node: &Node, name: &str, shard: Option<ShardId>, repair
     let mut first_repair = None;
     for _ in 0..SPLIT_PASSES_MAX {
         let (entry, _) = view_named(node, name).await?;
+        entry.descriptor.check_not_retired()?;
         let found = verify_known_shards(node, &entry, shard, repair).await?;
         if shard.is_some() || !may_have_new_shards(node, &entry).await? {
             return Ok(first_repair.unwrap_or(found));
@@ -249,20 +250,6 @@ async fn verify_shard(
         }
     }
     Err(last)
-}
-
-/// Compares a view with its sources and repairs the rows that differ. The comparison gives way to client requests.
-pub async fn repair_view(node: &Node, id: TableId) -> Result<()> {
-    let directory = node.directory();
-    let Some(entry) = directory.table(id) else { return Ok(()) };
-    let shards: Vec<_> = entry.shards.iter().collect();
-    let check = verify_shards(node, id, &shards, BACKGROUND_REPAIR).await?.all;
-
-    if check.repaired < check.differing() {
-        let text = format!("rows of {} changed while they were being repaired", entry.descriptor.name);
-        return Err(Error::new(Reason::ViewBehind, text));
-    }
-    Ok(())
 }
 
 /// Whether another node may be able to handle the request.

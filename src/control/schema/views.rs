@@ -13,7 +13,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use trivet_base::catalog::{TableEntry, change};
 use trivet_base::runtime::{Instant, timeout_at};
-use trivet_base::types::{Edition, Error, Level, Reason, Result, TableId, Timestamp, ViewDescriptor};
+use trivet_base::types::{Edition, Error, Reason, Result, TableId, Timestamp, ViewDescriptor};
 use trivet_node::Node;
 use trivet_node::views::{ChangeViewAsk, ViewCheck, on_view_thread};
 use trivet_projection::{Definition, Projector};
@@ -24,6 +24,7 @@ use crate::catalog_writes::revisions::wait_for_revision;
 use crate::catalog_writes::writer::CatalogWriter;
 use crate::handle::Control;
 use crate::requests::ask_leader;
+use crate::schema::migration::{self, keeps_its_rows};
 use crate::schema::tables::{CreateAsk, request_creation, table_details};
 use crate::schema::view_details::{sections_of, state_of, view_details, view_named};
 use crate::schema::view_samples::sample_new_view;
@@ -46,7 +47,7 @@ impl Control {
         Box::pin(create_view(&self.node, request, None, Some(sample_deadline)))
     }
 
-    /// Like [`Control::create_view`], for a mirrored or restored view of this edition.
+    /// Like [`Control::create_view`], for the copy of a view that has this edition on the primary.
     pub fn copy_view(&self, request: NewView, edition: Edition) -> BoxFuture<'_, Result<ViewDetails>> {
         Box::pin(create_view(&self.node, request, Some(edition), None))
     }
@@ -57,8 +58,8 @@ impl Control {
     }
 }
 
-/// Creates a view. A mirrored or restored view gets its `original` edition, whose rules may be less strict. The
-/// answer has findings about the sources if they are ready at `sample_deadline`.
+/// Creates a view. A mirrored view gets the `original` edition if the cluster can compute that. The answer
+/// has findings about the sources if they are ready at `sample_deadline`.
 pub async fn create_view(
     node: &Node,
     request: NewView,
@@ -67,12 +68,8 @@ pub async fn create_view(
 ) -> Result<ViewDetails> {
     let definition = Definition::parse_without_expressions(&request.definition)?;
     let directory = node.directory();
-    if original.is_some() {
-        directory.level().level.require(Level::MIRROR_PROMISES, "the editions of mirrored or restored views")?;
-    }
 
     let view = directory.table_by_name(&definition.name).and_then(|entry| entry.descriptor.view.as_ref());
-    // An existing view can be rebuilt even if not all nodes know the functions that it calls.
     let is_known = request.replace && view.is_some_and(|view| view.definition == definition.to_json());
     let follows_primary = directory.mirror().is_some_and(|row| !row.is_primary());
     let adds_view = !is_known && (request.replace || directory.table_by_name(&definition.name).is_none());
@@ -81,15 +78,17 @@ pub async fn create_view(
         node.rules().known().quota_refusal(&definition.name, node.clock().wall_ms()).map_or(Ok(()), Err)?;
     }
 
-    let edition = original.unwrap_or_else(|| directory.edition());
-    let checked = on_view_thread(move || {
-        definition.check_expressions(edition)?;
-        let definition = definition.for_edition(edition)?;
-        Projector::compile(&definition, edition).map(|_| definition)
-    });
-    let definition = crate::nodes::levels::once_known(&directory, checked.await)?;
-
+    let level = directory.level().level;
+    let edition = original.map_or(Edition::of_level(level), |original| original.for_copy(level));
+    let definition = on_view_thread(move || prepare(definition, edition)).await?;
     let name = definition.name.clone();
+
+    // The primary has given its view the new edition without a rebuild, and so can the mirror.
+    let follows_edition = original.is_some() && request.replace && !request.dry_run;
+    if follows_edition && view.is_some_and(|view| view.edition < edition && keeps_its_rows(view, &definition)) {
+        return change_view(node, ChangeViewAsk { edition: Some(edition), ..ChangeViewAsk::of(&name) }).await;
+    }
+
     let table = NewTable {
         replication: request.replication,
         dry_run: request.dry_run,
@@ -98,7 +97,7 @@ pub async fn create_view(
     let sources = definition.source_tables().into_iter().map(str::to_owned).collect();
     let question =
         CreateAsk::from_request(table).deriving(definition.to_json(), sources, request.history_ms, request.replace);
-    let table = request_creation(node, question.in_edition(original)).await.map_err(|error| {
+    let table = request_creation(node, question.in_edition(edition)).await.map_err(|error| {
         let is_view = node.directory().table_by_name(&name).is_some_and(|entry| entry.descriptor.view.is_some());
         if error.reason != Reason::TableExists || request.replace || !is_view {
             return error;
@@ -115,13 +114,23 @@ pub async fn create_view(
     Ok(details)
 }
 
+/// Checks a definition, and returns the form in which the catalog stores it. This parses expressions.
+pub(super) fn prepare(definition: Definition, edition: Edition) -> Result<Definition> {
+    definition.check_expressions(edition)?;
+    let definition = definition.for_edition(edition)?;
+    Projector::compile(&definition, edition).map(|_| definition)
+}
+
 /// Pauses or resumes the maintenance of a view.
 pub async fn pause_view(node: &Node, name: &str, paused: bool) -> Result<ViewDetails> {
     view_named(node, name).await?;
-    let question = ChangeViewAsk { paused: Some(paused), ..ChangeViewAsk::of(name) };
+    change_view(node, ChangeViewAsk { paused: Some(paused), ..ChangeViewAsk::of(name) }).await
+}
+
+async fn change_view(node: &Node, question: ChangeViewAsk) -> Result<ViewDetails> {
     let revision = ask_leader(node, &question).await?;
     wait_for_revision(node, revision).await?;
-    let (entry, view) = view_named(node, name).await?;
+    let (entry, view) = view_named(node, &question.name).await?;
     Ok(view_details(node, table_details(node, &entry), state_of(&view)))
 }
 
@@ -131,6 +140,7 @@ pub async fn change_view_here(writer: &CatalogWriter, request: ChangeViewAsk) ->
         view.paused = request.paused.unwrap_or(view.paused);
         view.ready = request.ready.unwrap_or(view.ready);
         view.rebuilding = request.rebuilding.unwrap_or(view.rebuilding);
+        view.edition = request.edition.unwrap_or(view.edition);
     };
 
     let changed = writer
@@ -149,8 +159,9 @@ pub async fn change_view_here(writer: &CatalogWriter, request: ChangeViewAsk) ->
 /// Views that are being built or rebuilt.
 pub fn unready_views(node: &Node) -> Vec<TableId> {
     let directory = node.directory();
-    let unready =
-        |entry: &&Arc<TableEntry>| entry.descriptor.view.as_ref().is_some_and(|view| !view.ready && !view.paused);
+    let unready = |entry: &&Arc<TableEntry>| {
+        entry.descriptor.view.as_ref().is_some_and(|view| !view.ready && view.is_maintained())
+    };
     directory.tables().filter(unready).map(|entry| entry.descriptor.id).collect()
 }
 
@@ -192,6 +203,10 @@ pub async fn mark_ready_if_verified(writer: &CatalogWriter, id: TableId) -> Resu
     let has_served = entry.descriptor.view.as_ref().is_some_and(|view| view.rebuilding);
     if has_served && may_have_new_shards(node, entry).await? {
         return Ok(());
+    }
+
+    if let Some(former) = migration::outdated_former(&directory, &entry.descriptor) {
+        return migration::finish(writer, former, entry).await;
     }
 
     let ready = writer.change(|directory| change::mark_ready(directory, &entry.descriptor)).await?;

@@ -22,8 +22,8 @@ use trivet_wire::admin::{ClusterStatus, NodeDetails, ShardDetails, TableDetails,
 use crate::balancing::balance::balance;
 use crate::handle::Control;
 use crate::nodes::{lag, levels, recovery};
-use crate::schema::holds;
 use crate::schema::tables::tables;
+use crate::schema::{holds, migration};
 use crate::sharding::copies;
 use crate::status::problems::problems_in_catalog;
 use crate::{links, mirror, zones};
@@ -137,6 +137,7 @@ pub async fn status(node: &Node) -> ClusterStatus {
     notes.extend(role);
     notes.extend(copies::note(node, &directory));
     notes.extend(notes::of_views(&directory));
+    notes.extend(migration::findings::notes(&directory));
     notes.extend(suggestions);
     notes.extend(recovery::notes(&directory, now_ms));
     notes.extend(levels::note(&directory));

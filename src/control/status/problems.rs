@@ -16,7 +16,7 @@ use trivet_node::{Node, NodeReport, ShardReport};
 
 use crate::handle::Control;
 use crate::nodes::lag;
-use crate::schema::holds;
+use crate::schema::{holds, migration};
 use crate::sharding::copies;
 use crate::{links, mirror, zones};
 
@@ -112,6 +112,7 @@ pub fn problems_in_catalog(node: &Node, directory: &Directory) -> Vec<Problem> {
     let in_force = directory.rules().filter(|(_, rule)| rule.is_on(node.clock().wall_ms()));
     problems.extend(in_force.filter_map(|(name, rule)| rule.quota_problem(name)));
 
+    problems.extend(migration::findings::problems(directory));
     for table in directory.tables().map(|entry| &entry.descriptor) {
         if table.view.as_ref().is_some_and(|view| view.rebuilding) {
             problems

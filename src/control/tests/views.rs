@@ -279,34 +279,3 @@ fn all_shards_of_a_view_that_is_paused_after_its_last_change_stay_readable() {
         assert_eq!(is_counted(&house, 2, &format!("absent{user}")), Ok(false));
     }
 }
-
-/// A node of the first release creates no row for a document on which its older rules cannot evaluate `where`. It would
-/// not remove an existing row of such a document either. So all nodes follow the old rules while that node is a member.
-/// A repair removes the rows that were made before it joined, and another repair creates them again after it has left.
-#[test]
-fn views_create_rows_by_the_newest_rules_that_all_nodes_support() {
-    let mut house = House::founded();
-    house.create(3, "t", 1);
-    let put = Action::Put { value: Bytes::from_static(br#"{"user": "u", "n": 2}"#), ttl_ms: None };
-    let operations = vec![Operation { key: "k".into(), action: put }];
-    let request = RequestId { client: 1, sequence: 1, issued_ms: house.node(3).clock().wall_ms() };
-    let write = Write { request: Some(request), operations, ..Write::default() };
-    house.ask_leader("k", &Request::Write(write)).expect("written");
-    let definition = DEFINITION.replace("\"user\"}", "\"user\", \"where\": \"doc.n * 1.5 == 3.0\"}");
-    house.ask(3, async |control| control.create_view(NewView::of(&definition)).await).expect("created");
-    let holds = |house: &House, wanted: usize| {
-        eventually(&format!("it has {wanted} rows"), || {
-            let (leader, shard) = view_shard(house)?;
-            rows(house, leader, &shard).ok().filter(|&rows| rows == wanted)
-        });
-    };
-    holds(&house, 1);
-    // Use a node that does not lead the catalog, because the leader of the catalog starts the repair.
-    let other = if house.node(1).member().leads_system() { 2 } else { 1 };
-    for (outdated, wanted) in [(Some(other), 0), (None, 1)] {
-        house.crash(other);
-        house.outdated = outdated;
-        house.start(other, NO_END);
-        holds(&house, wanted);
-    }
-}

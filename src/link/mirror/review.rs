@@ -40,7 +40,8 @@ pub fn schema_obstacle(theirs: &ClusterSchema, ours: &ClusterSchema) -> Option<S
         ViewGap::Building => "is not built yet on the mirror: see `trivet view list` there",
         ViewGap::Paused => "is paused on the mirror: run `trivet view resume` there",
         ViewGap::OtherEdition => {
-            "follows the rules of another release on the mirror: run `trivet cluster upgrade` there"
+            "gives the results of another release on the mirror: run `trivet cluster upgrade` there, and wait for its \
+             rebuild"
         }
     };
     Some(format!("the view {name} {cause}; to switch without it, pause it on the primary"))

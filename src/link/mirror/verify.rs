@@ -159,7 +159,18 @@ async fn hold(client: &Client, schema: &ClusterSchema, from: Timestamp, lasts: D
 
 fn compare_definitions(theirs: &ClusterSchema, ours: &ClusterSchema) -> Verification {
     let wanted = definitions(theirs);
-    let present = definitions(ours);
+    let mut present = definitions(ours);
+    // The mirror has migrated its copies of retired views.
+    let copies = views::serving(&ours.all);
+    for (name, original) in views::serving(&theirs.all).into_iter().filter(|(_, view)| view.edition.is_retired()) {
+        if copies
+            .get(&name)
+            .is_some_and(|copy| views::is_defined_as(copy, &original.definition, Some(original.edition)))
+        {
+            present.insert(format!("view {name}"), view_definition(original));
+        }
+    }
+
     let mut found = Verification::default();
     let gaps: Vec<_> = views::gaps(&theirs.all, &ours.all).iter().map(|(name, _)| format!("view {name}")).collect();
     for name in BTreeSet::from_iter(wanted.keys().chain(present.keys())) {
@@ -178,10 +189,12 @@ fn definitions(schema: &ClusterSchema) -> BTreeMap<String, String> {
     let table = |it: &TableDescriptor| {
         (format!("table {}", it.name), format!("{:?}", (&it.partitioning, it.history_ms, it.default_ttl_ms)))
     };
-    let view = |(name, view): (String, &ViewDescriptor)| {
-        (format!("view {name}"), format!("{:?}", (views::named(&view.definition, ""), view.edition)))
-    };
+    let view = |(name, view): (String, &ViewDescriptor)| (format!("view {name}"), view_definition(view));
     schema.tables().into_iter().map(table).chain(views::serving(&schema.all).into_iter().map(view)).collect()
+}
+
+fn view_definition(view: &ViewDescriptor) -> String {
+    format!("{:?}", (views::named(&view.definition, ""), view.edition))
 }
 
 /// Compares a table of the primary with its copy. After an outage, it continues where it was.
@@ -245,7 +258,7 @@ mod tests {
 
     #[test]
     fn a_view_differs_unless_it_answers_like_the_one_that_serves_on_the_primary() {
-        let ready = json!({"definition": "one", "sources": [], "ready": true, "edition": 2});
+        let ready = json!({"definition": "one", "sources": [], "ready": true, "edition": 6});
         let next = json!({"name": "v.next", "view": {"definition": "two", "sources": [], "replaces": 1}});
         let theirs = schema(&[json!({"name": "v", "view": ready}), next]);
         let differences =
@@ -253,12 +266,24 @@ mod tests {
         assert!(differences(&ready).is_empty());
 
         for (field, value) in
-            [("definition", json!("two")), ("edition", json!(4)), ("ready", json!(false)), ("paused", json!(true))]
+            [("definition", json!("two")), ("edition", json!(7)), ("ready", json!(false)), ("paused", json!(true))]
         {
             let mut view = ready.clone();
             view[field] = value;
             assert_eq!(differences(&view), ["different: view v"], "{field}");
         }
+    }
+
+    #[test]
+    fn the_copy_of_a_retired_view_is_equal_once_it_is_migrated() {
+        let with = |definition: &str, edition: u32| {
+            let view = json!({"definition": definition, "sources": [], "ready": true, "edition": edition});
+            schema(&[json!({"name": "v", "view": view})])
+        };
+        let differences = |ours| compare_definitions(&with(r#"{"kind":"a"}"#, 4), &ours).examples.len();
+        assert_eq!(differences(with(r#"{"kind":"a","whole_transactions":true}"#, 6)), 0);
+        assert_eq!(differences(with(r#"{"kind":"a"}"#, 4)), 1);
+        assert_eq!(differences(with(r#"{"kind":"b"}"#, 6)), 1);
     }
 
     #[test]

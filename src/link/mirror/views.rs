@@ -2,13 +2,19 @@
 //!
 //! The mirror gets the definition that serves, and a replacement only once that serves on the primary. A view is recognised
 //! by its definition and edition. So a renamed view keeps its rows, and a changed one serves until its replacement is built.
+//!
+//! A copy has the edition of its original, so both give the same results. The mirror's nodes migrate only retired views
+//! by themselves, to the oldest edition that they can compute.
 
 use std::collections::BTreeMap;
 
 use serde_json::Value;
 use trivet_base::catalog::change::name_of_next;
-use trivet_base::types::{CutSchema, Edition, Error, LinkId, MirroredTable, Result, TableDescriptor, ViewDescriptor};
+use trivet_base::types::{
+    CutSchema, Edition, Error, Level, LinkId, MirroredTable, Reason, Result, TableDescriptor, ViewDescriptor,
+};
 use trivet_client::Client;
+use trivet_client::orders::schema::completed_view;
 use trivet_wire::admin::{NewView, Renaming};
 
 use super::pairing::OUTGOING;
@@ -54,8 +60,9 @@ pub fn gaps(theirs: &[MirroredTable], ours: &[MirroredTable]) -> Vec<(String, Vi
         let gap = match copies.get(&name) {
             _ if !original.ready || original.paused => return None,
             Some(copy) if copy.paused => ViewGap::Paused,
-            Some(copy) if !copy.ready || !is_defined_as(copy, &original.definition) => ViewGap::Building,
-            Some(copy) if copy.edition != original.edition => ViewGap::OtherEdition,
+            Some(copy) if !copy.ready || copy.edition.is_retired() => ViewGap::Building,
+            Some(copy) if !is_defined_as(copy, &original.definition, Some(original.edition)) => ViewGap::Building,
+            Some(copy) if copy.edition != original.edition.max(Edition::Sixth) => ViewGap::OtherEdition,
             Some(_) => return None,
             None => ViewGap::Building,
         };
@@ -71,14 +78,18 @@ pub async fn align(client: &Client, link: LinkId, schema: &CutSchema) -> Result<
     let change = client.admin().mirrored(link);
     let mut missing = wanted.clone();
 
-    let all = client.admin().mirror_schema(None).await?.tables.unwrap_or_default();
-    let mut views: Vec<TableDescriptor> = all.into_iter().map(|it| it.table).filter(|it| it.view.is_some()).collect();
+    let ours = client.admin().mirror_schema(None).await?;
+    let is_copy =
+        |view: &TableDescriptor, name: &str, definition: &str| is_copy(view, definition, edition(name), ours.level);
+    // An automatic replacement ends with any change of its view.
+    let all = ours.tables.iter().flatten().map(|it| it.table.clone());
+    let mut views: Vec<TableDescriptor> = all.filter(|it| it.view.is_some() && !it.is_automatic()).collect();
     // A replacement that is right also settles the view that it replaces, so replacements come first.
     views.sort_by_key(|view| final_name(view) == view.name);
     let mut spare = Vec::new();
     for view in views {
         let name = final_name(&view);
-        if missing.get(name).is_some_and(|definition| has_definition(&view, definition, edition(name))) {
+        if missing.get(name).is_some_and(|definition| is_copy(&view, name, definition)) {
             missing.remove(name);
         } else if name != view.name {
             change.drop_table(&view.name).await?;
@@ -90,7 +101,7 @@ pub async fn align(client: &Client, link: LinkId, schema: &CutSchema) -> Result<
     // A spare view with a missing definition is renamed, so that it keeps its rows.
     let mut renamings = Vec::new();
     missing.retain(|new_name, definition| {
-        let Some(index) = spare.iter().position(|view| has_definition(view, definition, edition(new_name))) else {
+        let Some(index) = spare.iter().position(|view| is_copy(view, new_name, definition)) else {
             return true;
         };
         let TableDescriptor { name, id, .. } = spare.swap_remove(index);
@@ -106,11 +117,20 @@ pub async fn align(client: &Client, link: LinkId, schema: &CutSchema) -> Result<
     rename(&change, renamings).await?;
 
     for (name, definition) in missing {
-        let definition = named(&definition, &name);
+        let is_retired = edition(&name).is_some_and(Edition::is_retired);
+        let definition = named(&completed_view(&definition).filter(|_| is_retired).unwrap_or(definition), &name);
         let replace = replaced.iter().any(|view| view.name == name);
         let view = NewView { definition, replication: None, history_ms: None, dry_run: false, replace };
-        let with_name = |error: Error| Error::new(error.reason, format!("view {name}: {}", error.message));
-        change.copy_view(view, edition(&name)).await.map_err(with_name)?;
+        match change.copy_view(view, edition(&name)).await {
+            // The tables must not wait for this view. `mirror verify` and `mirror switch` report that it is missing.
+            Err(error) if is_retired && error.reason == Reason::InvalidRequest => {
+                tracing::warn!(view = name, %error, "the mirror cannot build a view: correct it on the primary");
+                if replace {
+                    change.drop_table(&name).await?;
+                }
+            }
+            copied => copied.map_err(|error| Error::new(error.reason, format!("view {name}: {}", error.message)))?,
+        }
     }
     Ok(())
 }
@@ -121,15 +141,30 @@ fn final_name(table: &TableDescriptor) -> &str {
     table.name.strip_suffix(&name_of_next("")).filter(|_| replaces).unwrap_or(&table.name)
 }
 
-/// Whether a view has this definition, and this edition if one is given.
-fn has_definition(table: &TableDescriptor, definition: &str, edition: Option<Edition>) -> bool {
+/// Whether a view of a mirror at this level is the copy of one with this definition, and with this edition if it is known.
+fn is_copy(table: &TableDescriptor, definition: &str, edition: Option<Edition>, level: Level) -> bool {
     let Some(view) = &table.view else { return false };
-    is_defined_as(view, definition) && edition.is_none_or(|edition| edition == view.edition)
+    let has_edition = |original: Edition| {
+        view.edition == original.for_copy(level) || (view.edition.is_retired() && original.is_retired())
+    };
+    is_defined_as(view, definition, edition) && edition.is_none_or(has_edition)
 }
 
-/// Whether a view has this definition, apart from its name.
-fn is_defined_as(view: &ViewDescriptor, definition: &str) -> bool {
-    named(&view.definition, "") == named(definition, "")
+/// Whether a view has this definition of an original with this edition, apart from its name.
+pub fn is_defined_as(view: &ViewDescriptor, definition: &str, edition: Option<Edition>) -> bool {
+    match edition.is_some_and(Edition::is_retired) {
+        true => migrated(&view.definition) == migrated(definition),
+        false => named(&view.definition, "") == named(definition, ""),
+    }
+}
+
+/// A form of a definition that is the same before and after the migration of a retired view.
+fn migrated(definition: &str) -> String {
+    let definition = completed_view(definition).unwrap_or_else(|| definition.to_owned());
+    let Ok(Value::Object(mut fields)) = serde_json::from_str(&definition) else { return definition };
+    // The node that builds the view derives the latter two from the expressions.
+    fields.retain(|field, _| !["name", "time_zones", "whole_transactions"].contains(&field.as_str()));
+    Value::Object(fields).to_string()
 }
 
 /// Whether a view would prevent the drop of a table.

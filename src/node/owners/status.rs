@@ -46,11 +46,11 @@ pub(super) fn desired_path(directory: &Directory, table: TableId) -> Option<Owne
     owner_in_force(directory, table).map(|owner| OwnerPath::checked_at(directory.level().level, owner))
 }
 
-/// The views of a table that should be local. A paused view is left out, because it would keep all notices.
+/// The views of a table that should be local. One that is not maintained would keep all notices.
 pub(super) fn desired_views(directory: &Directory, table: TableId) -> LocalViews {
     let Some(path) = owner_in_force(directory, table) else { return LocalViews::new() };
     let is_suitable = |view: &ViewDescriptor| {
-        view.sources == [table] && view.ready && !view.paused && owner_path_of(view).as_deref() == Some(path)
+        view.sources == [table] && view.ready && view.is_maintained() && owner_path_of(view).as_deref() == Some(path)
     };
 
     let views = directory.tables().map(|entry| &entry.descriptor);

@@ -109,6 +109,7 @@ impl Router {
         request: Request,
         context: Context,
     ) -> Result<Response> {
+        entry.descriptor.check_not_retired()?;
         match request {
             Request::Read(read) => self.read(entry, &read, context).await.map(Response::Values),
             Request::Scan(scan) => Box::pin(self.page(entry, scan, context)).await.map(Response::Page),

@@ -31,8 +31,10 @@ impl Router {
             return Err(Error::invalid(format!("{name} is a table, not a view: scan it, or create a view of it")));
         };
 
+        entry.descriptor.check_not_retired()?;
+
         let directory = self.member.directory();
-        let edition = view.edition.min(directory.edition());
+        let edition = view.edition;
         if let Some(known) = self.view_formats.0.read().get(&id)
             && known.definition == view.definition
             && known.edition == edition

@@ -23,8 +23,7 @@ use trivet_projection::{Census, Definition, Surveyor};
 use trivet_shard::{PageRequest, Shard};
 use trivet_storage::mvcc::Version;
 
-use super::page::{document, expiring_in_scan};
-use super::projector::{CompiledView, edition_of, on_view_thread};
+use super::projector::{CompiledView, on_view_thread};
 use super::rounds::documents_at_cut;
 use super::verify::page_request;
 use crate::membership::Member;
@@ -139,8 +138,8 @@ impl Censuses {
 
         let mut all = Vec::new();
         for entry in question.views.iter().filter_map(|view| directory.table(*view)) {
-            let Some(view) = &entry.descriptor.view else { continue };
-            let edition = edition_of(view, &directory);
+            let Some(view) = entry.descriptor.view.as_ref().filter(|view| !view.edition.is_retired()) else { continue };
+            let edition = view.edition;
             for (number, DeclaredSource { table, stored_in }) in declared_sources(entry).into_iter().enumerate() {
                 let is_joined = stored_in != table;
                 let Some(source) = directory.table(stored_in) else { continue };
@@ -166,7 +165,7 @@ impl Censuses {
                         continue;
                     }
 
-                    let compiled = CompiledView::for_view(entry, &directory).await?;
+                    let compiled = CompiledView::for_view(entry).await?;
                     let (census, complete) = match is_joined {
                         true => self.examine_joined(compiled, number, entry, &shard, until).await?,
                         false => self.examine(compiled, (number, source), &shard, until).await?,
@@ -193,7 +192,6 @@ impl Censuses {
         until: Instant,
     ) -> Result<(Census, bool)> {
         let mut surveyor = surveyor_of(compiled.clone(), number).await?;
-        let expiring_after = expiring_in_scan(compiled.edition);
         let state = shard.state();
 
         let mut from = Some(state.start.clone());
@@ -209,7 +207,7 @@ impl Censuses {
             let clock = self.member.clock().clone();
             let step = move |(surveyor, rows): &mut (Surveyor, std::vec::IntoIter<(Bytes, Version)>)| {
                 let Some((key, version)) = rows.next() else { return Ok(false) };
-                if let Some(value) = document(Some(&version), expiring_after) {
+                if let Some(value) = version.value.as_deref() {
                     surveyor.add(&layout.decode(&key)?, value);
                 }
                 Ok(clock.now() < until)

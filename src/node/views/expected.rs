@@ -7,12 +7,11 @@
 use std::sync::Arc;
 
 use trivet_base::catalog::TableEntry;
-use trivet_base::types::{Result, ScanBounds};
+use trivet_base::types::Result;
 use trivet_projection::{Contribution, Derived, StepInput, Suspects, ViewSum, Window};
 
 use super::bad_documents::BadDocument;
 use super::metrics;
-use super::page::{document, expiring_in_scan};
 use super::projector::CompiledView;
 use super::readings::{SourceReading, SourceRow};
 use super::rounds::table_of;
@@ -103,12 +102,10 @@ impl Comparison {
         mut expected: E,
         share: &mut TimeShare,
     ) -> Result<E> {
-        let bounds = if compiled.edition.has_expiring_rows() { ScanBounds::Stored } else { ScanBounds::All };
         for (reading, input) in self.readings_of_sources((entry, compiled), readings)? {
             let mut from = Some(reading.start.clone());
             while let Some(start) = from {
-                let (page, next) =
-                    self.source_page(&reading, input.map(|input| (entry, input)), &bounds, &start, share).await?;
+                let (page, next) = self.source_page(&reading, input.map(|input| (entry, input)), &start, share).await?;
                 ::metrics::counter!(metrics::VIEW_SOURCE_ROWS_SCANNED).increment(page.len() as u64);
                 from = next;
 
@@ -153,14 +150,13 @@ impl Comparison {
     ) -> Result<E> {
         let projector = compiled.projector.clone();
         let layout = entry.layout.clone();
-        let expiring_after = expiring_in_scan(compiled.edition);
         let declared = entry.descriptor.view.as_ref().and_then(|view| view.sources.get(reading.source));
         let source = declared.copied().unwrap_or(reading.table);
         let mut rows = rows.into_iter();
 
         let step = move |expected: &mut E| {
             let Some(SourceRow { key, version, visible }) = rows.next() else { return Ok(false) };
-            let Some(value) = document(Some(&version), expiring_after) else { return Ok(true) };
+            let Some(value) = version.value.as_deref() else { return Ok(true) };
             let owner = |tag: &[u8]| {
                 let encoded = layout.encode(&[b"{", tag, b"}"].concat());
                 let reader = reading.readers.iter().find(|reader| reader.keys.contains(&encoded))?;

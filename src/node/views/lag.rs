@@ -127,7 +127,7 @@ impl Lags {
                 ::metrics::gauge!(metrics::VIEW_LAG, "view" => former).set(0.0);
             }
             ::metrics::counter!(metrics::VIEW_BAD_DOCUMENTS, "view" => name.clone()).increment(0);
-            if counts_omissions(entry, &directory) {
+            if counts_omissions(entry) {
                 // The series of a new view appear together, before its first report.
                 for gauge in [metrics::VIEW_OMITTED_DOCUMENTS, metrics::VIEW_OMITTED_VALUES] {
                     ::metrics::gauge!(gauge, "view" => name.clone()).increment(0.0);

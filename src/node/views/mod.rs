@@ -25,7 +25,7 @@
 //! - `projector` compiles definitions, and has the threads on which all of these evaluate them.
 //! - `meter` measures the load of clients.
 //! - `bad_documents` reports the bad document at which a view has stopped, and `census` counts bad documents: those
-//!   that the definition of the view cannot use. `omissions` reads the exact numbers that newer views keep.
+//!   that the definition of the view cannot use. `omissions` reads the exact numbers that views keep.
 //!
 //! Out of scope: how fresh a replica of a view is, and reads of views (`router`).
 
@@ -80,7 +80,7 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use trivet_base::runtime::{Live, spawn};
-use trivet_base::types::{Problem, Timestamp};
+use trivet_base::types::{Edition, Problem, Timestamp};
 
 use crate::membership::Member;
 use crate::peers::ask::Question;
@@ -98,6 +98,9 @@ pub struct ChangeViewAsk {
     pub ready: Option<bool>,
     /// Whether it is being rebuilt.
     pub rebuilding: Option<bool>,
+    /// Its edition. The sender must know that the view has the same rows in that one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub edition: Option<Edition>,
 }
 
 impl ChangeViewAsk {

@@ -10,14 +10,14 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::stream::{self, StreamExt};
 use parking_lot::Mutex;
-use trivet_base::catalog::{Directory, TableEntry};
+use trivet_base::catalog::TableEntry;
 use trivet_base::runtime::{Instant, sleep, timeout_at};
 use trivet_base::types::{Error, Problem, ProblemCode, ReadLevel, Reason, Result, ShardId, TableId, Timestamp};
 use trivet_projection::Omissions;
 use trivet_wire::admin::ViewOmissions;
 
 use super::metrics;
-use super::projector::{CompiledView, edition_of};
+use super::projector::CompiledView;
 use crate::membership::Member;
 use crate::peers::ask::{HexBytes, Question};
 use crate::router::anchor_of;
@@ -117,8 +117,7 @@ impl OmissionCounts {
         let directory = self.member.directory();
         self.keys.lock().retain(|view, _| directory.table(*view).is_some());
         let leads = |view: &TableEntry| self.member.replicas().get(anchor_of(view).id).is_some_and(|it| it.is_leader());
-        let views: Vec<_> =
-            directory.tables().filter(|view| counts_omissions(view, &directory) && leads(view)).cloned().collect();
+        let views: Vec<_> = directory.tables().filter(|view| counts_omissions(view) && leads(view)).cloned().collect();
         let found = self.read_all(&views, || self.member.clock().now() + REPORT_TIMEOUT).await;
 
         let mut reports = self.reports.lock();
@@ -144,10 +143,9 @@ impl OmissionCounts {
         views: &[Arc<TableEntry>],
         deadline: impl Fn() -> Instant,
     ) -> BTreeMap<TableId, ViewOmissions> {
-        let directory = self.member.directory();
         let deadline = &deadline;
         let mut reads = Vec::new();
-        for view in views.iter().filter(|view| counts_omissions(view, &directory)) {
+        for view in views.iter().filter(|view| counts_omissions(view)) {
             reads.push(async move {
                 let omissions = timeout_at(deadline(), self.read(view)).await?.ok()?;
                 Some((view.descriptor.id, ViewOmissions::new(omissions.documents, omissions.values)))
@@ -176,7 +174,7 @@ impl OmissionCounts {
             return Ok(known.clone());
         }
 
-        let steps = CompiledView::for_view(view, &self.member.directory()).await?.steps();
+        let steps = CompiledView::for_view(view).await?.steps();
         let keys = steps.iter().filter_map(|step| step.projector.omissions_key());
         let mut keys: Vec<Bytes> = keys.map(|key| view.layout.encode(&key)).collect();
         // Steps that share a row must not count it twice.
@@ -188,6 +186,6 @@ impl OmissionCounts {
 }
 
 /// Whether a table is a view that counts its omissions.
-pub(super) fn counts_omissions(entry: &TableEntry, directory: &Directory) -> bool {
-    entry.descriptor.view.as_ref().is_some_and(|view| edition_of(view, directory).counts_omissions())
+pub(super) fn counts_omissions(entry: &TableEntry) -> bool {
+    entry.descriptor.view.as_ref().is_some_and(|view| !view.edition.is_retired())
 }

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use trivet_base::keyspace::KeyRange;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::timeout_at;
-use trivet_base::types::{Edition, Error, Position, ReadLevel, Reason, Result, Step, Timestamp};
+use trivet_base::types::{Error, Position, ReadLevel, Reason, Result, Step, Timestamp};
 use trivet_projection::{Effect, coalesce};
 use trivet_shard::{FollowRequest, PageRequest};
 use trivet_storage::changes::PageLimits;
@@ -55,13 +55,8 @@ impl ChangedRow {
 /// The document that a view sees in a version. `None` for a deletion, and for a value that expires at or before
 /// `expiring_after`, because no deletion would report its expiry.
 pub(super) fn document(version: Option<&Version>, expiring_after: Timestamp) -> Option<&[u8]> {
-    let is_seen = |expires_ms: u64| expiring_after != Timestamp::MAX && expires_ms > expiring_after.millis();
+    let is_seen = |expires_ms: u64| expires_ms > expiring_after.millis();
     version.filter(|version| version.expires_ms.is_none_or(is_seen)).and_then(|version| version.value.as_deref())
-}
-
-/// The argument of [`document`] for the rows of a scan. The scan has left out the values that had expired for the view.
-pub(super) fn expiring_in_scan(edition: Edition) -> Timestamp {
-    if edition.has_expiring_rows() { Timestamp::ZERO } else { Timestamp::MAX }
 }
 
 impl ViewWorker {
@@ -105,10 +100,7 @@ impl ViewWorker {
                 bytes_max: limits.bytes_max,
                 level: ReadLevel::AsOf(upto),
             };
-            let page = match self.compiled.edition.has_expiring_rows() {
-                true => self.shard.scan_stored(epoch, request, now + ASK_TIMEOUT).await?.body,
-                false => self.shard.scan(epoch, request, now + ASK_TIMEOUT).await?.body,
-            };
+            let page = self.shard.scan_stored(epoch, request, now + ASK_TIMEOUT).await?.body;
 
             let to = match page.next {
                 Some(before) => Position { step: Some(Step { upto, before, whole: true }), ..Position::BEGINNING },

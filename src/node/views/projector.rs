@@ -1,5 +1,5 @@
-//! Compiles the definition of a view for an edition (version of the rules) that all nodes of this cluster support, and
-//! runs all work on definitions and documents away from the threads that serve calls.
+//! Compiles the definition of a view for its edition, and runs all work on definitions and documents away from the
+//! threads that serve calls.
 //!
 //! Users write the definitions and the documents, so that work can take seconds. It runs on at most [`THREADS_MAX`]
 //! threads. One view gets at most half of them, and returns a thread after [`SLICE`], so the others keep going.
@@ -10,9 +10,9 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
-use trivet_base::catalog::{Directory, TableEntry};
+use trivet_base::catalog::TableEntry;
 use trivet_base::runtime::{Clock, Pool, simulation};
-use trivet_base::types::{Edition, Error, Result, ViewDescriptor};
+use trivet_base::types::{Edition, Error, Result};
 use trivet_projection::{Definition, Projector, StepInput, ViewPlan};
 
 /// Maximum number of threads that work on definitions and documents.
@@ -31,12 +31,7 @@ pub async fn on_view_thread<T: Send + 'static>(work: impl FnOnce() -> Result<T> 
     THREADS.run(work).await.ok_or_else(cancelled)?
 }
 
-/// The edition that a view uses now: its own, or an older one if some node does not support the view's own.
-pub fn edition_of(view: &ViewDescriptor, directory: &Directory) -> Edition {
-    view.edition.min(directory.edition())
-}
-
-/// The definition of a view, compiled for the edition that the view uses now.
+/// The definition of a view, compiled for its edition.
 #[derive(Clone)]
 pub struct CompiledView {
     pub definition: Definition,
@@ -51,10 +46,11 @@ pub struct CompiledView {
 
 impl CompiledView {
     /// Compiles the definition of a view, unless it is in use already.
-    pub async fn for_view(entry: &TableEntry, directory: &Directory) -> Result<Arc<CompiledView>> {
+    pub async fn for_view(entry: &TableEntry) -> Result<Arc<CompiledView>> {
+        entry.descriptor.check_not_retired()?;
         let view = entry.descriptor.view.as_ref();
         let view = view.ok_or_else(|| Error::invalid(format!("{} is a table, not a view", entry.descriptor.name)))?;
-        let key = (view.definition.clone(), edition_of(view, directory));
+        let key = (view.definition.clone(), view.edition);
         on_view_thread(move || CompiledView::shared(key)).await
     }
 

@@ -93,7 +93,7 @@ async fn scrub_views(comparison: &Comparison, options: ScrubOptions) {
 
 /// The shards of a view that this node has to compare; `None` if there are none.
 fn led_shards(member: &Member, entry: &Arc<TableEntry>) -> Option<(Arc<TableEntry>, Vec<Arc<Shard>>)> {
-    entry.descriptor.view.as_ref().filter(|view| view.ready && !view.paused)?;
+    entry.descriptor.view.as_ref().filter(|view| view.ready && view.is_maintained())?;
     let replicas = entry.shards.iter().filter_map(|shard| member.replicas().get(shard.id));
     let shards: Vec<Arc<Shard>> = replicas.filter(|replica| replica.is_leader()).collect();
     (!shards.is_empty()).then(|| (entry.clone(), shards))

@@ -46,7 +46,6 @@ impl Comparison {
         &self,
         reading: &SourceReading,
         at_cut: Option<(&TableEntry, StepInput)>,
-        bounds: &ScanBounds,
         start: &Bytes,
         share: &TimeShare,
     ) -> Result<(Vec<(Bytes, Version)>, Option<Bytes>)> {
@@ -70,7 +69,7 @@ impl Comparison {
                     let row = |(key, value)| (key, Version { timestamp: at, value: Some(value), expires_ms: None });
                     documents.map(|(documents, next)| (documents.into_iter().map(row).collect(), next))
                 }
-                None => self.source_page_by((&source, bounds), start, &reading.end, (at, rows_max), deadline).await,
+                None => self.source_page_by(&source, start, &reading.end, (at, rows_max), deadline).await,
             };
 
             match read {
@@ -83,7 +82,7 @@ impl Comparison {
     /// Makes one attempt to read a page, from the shard that owns `start` according to this entry of the source.
     async fn source_page_by(
         &self,
-        (source, bounds): (&Arc<TableEntry>, &ScanBounds),
+        source: &Arc<TableEntry>,
         start: &Bytes,
         end: &Bytes,
         (at, rows_max): (Timestamp, usize),
@@ -92,16 +91,12 @@ impl Comparison {
         let layout: &Layout = &source.layout;
         let shard_end = Bytes::copy_from_slice(&source.shards.locate(start).end).min(end.clone());
         let context = Context { beyond_cut: true, ..Context::new(deadline, Rank::TOP) };
+        let bounds = &ScanBounds::Stored;
         let request = page_request(start.clone(), shard_end.clone(), at, rows_max);
 
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
             let request = request.clone();
-            async move {
-                match bounds {
-                    ScanBounds::Stored => shard.scan_stored(descriptor.epoch, request, deadline).await,
-                    _ => shard.scan(descriptor.epoch, request, deadline).await,
-                }
-            }
+            async move { shard.scan_stored(descriptor.epoch, request, deadline).await }
         };
         let remote = || {
             let cursor = ScanCursor { next: start.clone() }.encode(layout, bounds, false);

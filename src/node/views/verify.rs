@@ -278,7 +278,7 @@ impl Comparison {
         on_difference: OnDifference,
         mut share: TimeShare,
     ) -> Result<ShardChecks> {
-        let compiled = CompiledView::for_view(entry, &self.member.directory()).await?;
+        let compiled = CompiledView::for_view(entry).await?;
         let mut by_shard: BTreeMap<(Bytes, ShardId), ViewCheck> = BTreeMap::new();
         for step in compiled.steps() {
             let mut compared = self.compare_checksums((entry, &step), shards, &mut share).await?;

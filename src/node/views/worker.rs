@@ -124,7 +124,7 @@ pub(super) async fn run(
         let table = *table;
         let Some(layout) = member.directory().table(table).map(|table| table.layout.clone()) else { return };
 
-        let compiled = match CompiledView::for_view(&entry, &member.directory()).await {
+        let compiled = match CompiledView::for_view(&entry).await {
             Ok(compiled) => compiled,
             Err(error) => {
                 tracing::error!(view = entry.descriptor.name, %error, "this node cannot use the definition of a view: replace the view by one with a valid definition");
@@ -137,11 +137,7 @@ pub(super) async fn run(
 
         // A merge may change `expiring_after`. It then also changes the epoch, and the work begins again.
         let epoch = shard.state().epoch;
-        let expiring_after = match compiled.edition.has_expiring_rows() {
-            true => shard.keep_expired(member.clock().now() + ASK_TIMEOUT).await,
-            false => Ok(Timestamp::MAX),
-        };
-        let Ok(expiring_after) = expiring_after else {
+        let Ok(expiring_after) = shard.keep_expired(member.clock().now() + ASK_TIMEOUT).await else {
             sleep(RETRY_WAIT).await;
             continue;
         };

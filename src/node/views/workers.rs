@@ -14,7 +14,6 @@ use super::delivery::store_watermarks;
 use super::expiry::Deleters;
 use super::lag::{Lags, WorkerProgress};
 use super::metrics;
-use super::projector::edition_of;
 use super::rounds::Rounds;
 use super::worker::{self, Maintenance};
 use crate::membership::quiet_spans::WorkerBoard;
@@ -73,7 +72,7 @@ fn arrange(maintenance: &Arc<Maintenance>, workers: &mut HashMap<(TableId, Shard
 
     let mut desired = HashMap::new();
     for entry in directory.tables() {
-        let Some(view) = entry.descriptor.view.as_ref().filter(|view| !view.paused && !view.has_cuts()) else {
+        let Some(view) = entry.descriptor.view.as_ref().filter(|view| view.is_maintained() && !view.has_cuts()) else {
             continue;
         };
         for (source, table) in view.sources.iter().enumerate() {
@@ -89,7 +88,7 @@ fn arrange(maintenance: &Arc<Maintenance>, workers: &mut HashMap<(TableId, Shard
     workers.retain(|key, worker| {
         let same = desired.get(key).is_some_and(|(_, view, _, replica)| {
             view.definition == worker.definition
-                && edition_of(view, &directory) == worker.edition
+                && view.edition == worker.edition
                 && Arc::ptr_eq(replica, &worker.replica)
                 && !worker.task.is_finished()
         });
@@ -109,7 +108,7 @@ fn arrange(maintenance: &Arc<Maintenance>, workers: &mut HashMap<(TableId, Shard
             let board = member.view_boards.open(key.0, key.1);
             RunningWorker {
                 definition: view.definition.clone(),
-                edition: edition_of(view, &directory),
+                edition: view.edition,
                 replica: replica.clone(),
                 progress: progress.clone(),
                 board: board.clone(),

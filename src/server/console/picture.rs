@@ -182,6 +182,7 @@ impl TablePicture {
         let view = table.view.as_ref().map(|view| {
             let state = match view {
                 ViewDescriptor { paused: true, .. } => "paused",
+                _ if view.edition.is_retired() => "rebuilding",
                 ViewDescriptor { ready: true, .. } => "ready",
                 ViewDescriptor { rebuilding: true, .. } => "rebuilding",
                 _ => "building",

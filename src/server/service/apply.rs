@@ -57,7 +57,7 @@ impl apply_server::Apply for Apply {
         let v1::Step { expected, request: change } = message.step.unwrap_or_default();
         let conditions = Conditions::of(&expected).map_err(|error| to_status(&error))?;
         let conditions = conditions.for_mirror(message.mirror.map(LinkId));
-        let edition = message.view_edition.map(Edition::from);
+        let edition = message.view_edition.filter(|_| message.mirror.is_some()).map(Edition::from);
 
         let call = Request::from_parts(metadata.clone(), extensions, ());
         if let Err(refusal) = conditions.guard(self.pass_on(call, change, edition)).await {
@@ -73,7 +73,7 @@ impl apply_server::Apply for Apply {
 }
 
 impl Apply {
-    /// Passes the request of a step to its service. `edition` is that of a mirrored or restored view.
+    /// Passes the request of a step to its service. `edition` is that of a mirrored view.
     async fn pass_on(&self, call: Request<()>, change: Option<Change>, edition: Option<Edition>) -> Result<(), Status> {
         let edge = self.0.clone();
         let invalid = |text: &str| to_status(&Error::invalid(text));

@@ -20,10 +20,9 @@ pub struct ViewDocuments {
     pub belonging: u64,
     /// The bad documents, grouped by source and reason, largest group first.
     pub unfit: Vec<BadDocumentGroup>,
-    /// Number of bad documents that the view would accept after a rebuild. The view rejects them because it still
-    /// follows the rules of an older release.
+    /// Always 0, because the cluster rebuilds outdated views by itself.
     pub unfit_until_rebuilt: u64,
-    /// Number of other documents that a rebuild would add, remove or sort differently.
+    /// Always 0, for the same reason.
     pub changed_by_rebuild: u64,
     /// Fields that the definition names, but no document of the source has.
     pub lacking: Vec<LackingField>,
@@ -31,8 +30,8 @@ pub struct ViewDocuments {
     pub left_out: Vec<String>,
     /// Further findings, as sentences: for example rows that a merged view hides, or numbers that sort as texts.
     pub remarks: Vec<String>,
-    /// What the whole view leaves out, however few documents were examined. `None` if the view follows the rules of
-    /// release 0.5.0 or an earlier one, or if one of its shards has not answered.
+    /// What the whole view leaves out, however few documents were examined. `None` if one of its shards has not
+    /// answered.
     pub omissions: Option<ViewOmissions>,
 }
 
@@ -100,15 +99,6 @@ impl ViewDocuments {
             let reasons: Vec<String> = self.unfit.iter().take(WARNED_REASONS_MAX).map(reason).collect();
             let bad = text::count(self.bad_documents(), "bad document");
             warnings.push(format!("the view {name} cannot use {bad} among {examined}: {}", reasons.join("; ")));
-        }
-
-        let outdated = self.unfit_until_rebuilt + self.changed_by_rebuild;
-        if outdated > 0 {
-            warnings.push(format!(
-                "the view {name} follows older rules, and the current ones give another result for {}; to use them, \
-                 run `trivet view rebuild {name}` at the newest feature level",
-                text::count(outdated, "document")
-            ));
         }
 
         let scope = if self.complete { String::new() } else { format!("among {examined}, ") };

@@ -43,7 +43,8 @@ pub use steps::{role_definition, rule_definition, table_definition, view_definit
 pub use table_requests::{GROUP_DELIMITER_BYTES_MAX, HISTORY_MS_DEFAULT, NewTable, TableChange};
 pub use tables::{ReplicaDetails, ShardDetails, ShardLoad, TableDetails};
 pub use views::{
-    BadDocumentDetails, DEFINITION_BYTES_MAX, NewView, RowDifference, ViewDetails, ViewLag, ViewState, ViewVerification,
+    BadDocumentDetails, DEFINITION_BYTES_MAX, NewView, RowDifference, ViewDetails, ViewLag, ViewRebuild, ViewState,
+    ViewVerification,
 };
 
 pub use trivet_base::types::SHARDS_MAX;

@@ -130,6 +130,49 @@ pub struct ViewDetails {
     pub lags: Option<Vec<ViewLag>>,
     /// How the documents in the view's sources match the definition. None if they were not examined.
     pub documents: Option<ViewDocuments>,
+    /// The rebuild that an upgrade has caused. None if the view has needed none.
+    pub rebuild: Option<ViewRebuild>,
+}
+
+/// The rebuild of a view after an upgrade, which the cluster begins by itself.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ViewRebuild {
+    /// Its state or its result, as a sentence.
+    pub summary: String,
+    /// Whether it needs an operator. The summary names the correction.
+    pub is_stopped: bool,
+    /// How many rows it has added, removed or altered. None until it is done.
+    pub changed_rows: Option<u64>,
+}
+
+impl ViewRebuild {
+    /// A rebuild that runs, or waits for its turn.
+    pub fn pending(summary: String) -> ViewRebuild {
+        ViewRebuild { summary, is_stopped: false, changed_rows: None }
+    }
+
+    /// A rebuild that needs an operator.
+    pub fn stopped(summary: String) -> ViewRebuild {
+        ViewRebuild { summary, is_stopped: true, changed_rows: None }
+    }
+
+    /// A rebuild that has changed this many rows.
+    pub fn done(summary: String, changed_rows: u64) -> ViewRebuild {
+        ViewRebuild { summary, is_stopped: false, changed_rows: Some(changed_rows) }
+    }
+}
+
+impl From<ViewRebuild> for v1::ViewRebuild {
+    fn from(ViewRebuild { summary, is_stopped, changed_rows }: ViewRebuild) -> v1::ViewRebuild {
+        v1::ViewRebuild { summary, is_stopped, changed_rows }
+    }
+}
+
+impl From<v1::ViewRebuild> for ViewRebuild {
+    fn from(v1::ViewRebuild { summary, is_stopped, changed_rows }: v1::ViewRebuild) -> ViewRebuild {
+        ViewRebuild { summary, is_stopped, changed_rows }
+    }
 }
 
 impl ViewDetails {
@@ -145,6 +188,7 @@ impl ViewDetails {
         if self.state == ViewState::Paused {
             warnings.push(format!("the view {name} is paused; `trivet view resume {name}` resumes it"));
         }
+        warnings.extend(self.rebuild.iter().filter(|it| it.is_stopped).map(|it| it.summary.clone()));
         warnings.iter().map(|warning| text::show(warning.as_bytes())).collect()
     }
 }
@@ -283,6 +327,7 @@ impl From<ViewDetails> for v1::ViewInfo {
             lags_known: view.lags.is_some(),
             lags: view.lags.into_iter().flatten().map(Into::into).collect(),
             documents: view.documents.map(Into::into),
+            rebuild: view.rebuild.map(Into::into),
         }
     }
 }
@@ -302,6 +347,7 @@ impl TryFrom<v1::ViewInfo> for ViewDetails {
             state: ViewState::decode(info.state)?,
             lags: info.lags_known.then_some(lags),
             documents: info.documents.map(Into::into),
+            rebuild: info.rebuild.map(Into::into),
         })
     }
 }
@@ -431,6 +477,7 @@ mod tests {
             state,
             lags,
             documents: None,
+            rebuild: None,
         }
     }
 
@@ -448,6 +495,7 @@ mod tests {
             ),
             view(ViewState::Ready, Some(vec![])),
             ViewDetails { documents: Some(ViewDocuments::default()), ..view(ViewState::Ready, None) },
+            ViewDetails { rebuild: Some(ViewRebuild::done("done".to_owned(), 0)), ..view(ViewState::Ready, None) },
             view(ViewState::Rebuilding, None),
             view(ViewState::Paused, None),
         ] {

@@ -48,7 +48,7 @@ async fn every_kind_of_read_shows_the_cut_and_its_lag() {
     let mut mirror = ByHand::mirror(Cluster::of(1).await).await;
     let client = mirror.client.clone();
     let (table, stored) = (client.table("t"), client.beyond_cut().table("t"));
-    client.admin().mirrored(mirror.row.link).create_view(NewView::of(VIEW)).await.expect("a view");
+    client.admin().mirrored(mirror.row.link).copy_view(NewView::of(VIEW), None).await.expect("a view");
     fails(table.get_with("a", ReadLevel::Any).await, Reason::SourceBehind, "first copy");
     fails(client.snapshot(&[]).await, Reason::SourceBehind, "first copy");
     fails(table.put("a", "{}").await, Reason::ReadOnlyTable, "is a mirror");

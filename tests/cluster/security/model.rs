@@ -162,12 +162,6 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
         Some(step::Request::DropTable(DropTableRequest { name: "t2".into(), dry_run: true, ..Default::default() }));
     let mirrored = with!(RunStepRequest { step: Step { expected: vec![], request }, mirror: 1_u64 });
     add("trivet.v1.Apply", "RunStep", mirrored, "schema t2, runner");
-    // The role `owner` may create this view, but only with the newest edition.
-    let definition = view("t2").replace("\"h\"", "\"t\"");
-    let request =
-        Some(step::Request::CreateView(CreateViewRequest { definition, dry_run: true, ..Default::default() }));
-    let copied = with!(RunStepRequest { step: Step { expected: vec![], request }, view_edition: 1_u32 });
-    add("trivet.v1.Apply", "RunStep", copied, "schema *, read t");
     add("trivet.v1.Mirror", "GetMirror GetMirrorSchema", vec![], "identity");
     for (change, needs) in
         [("cancel", "runner"), ("promote", "cluster, read *, write *, schema *"), ("discard", "cluster, schema *")]

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::links::{refuse_expiry, refuse_linked};
 use super::locality::{LocalityChange, change_locality};
+use super::migrations::drop_automatic_replacement;
 use super::tables::{READ_REPLICAS_MAX, REPLICATION_MAX, default_ttl, restart_history, unknown_table};
 use super::{Draft, Write};
 use crate::catalog::directory::{Directory, TableEntry};
@@ -170,17 +171,20 @@ fn rename(draft: &mut Draft<'_>, tables: Vec<(TableDescriptor, &str)>) -> Result
         if directory.name_is_taken(new) && !names.contains_key(*new) {
             return Err(Error::new(Reason::TableExists, format!("there is a table {new} already")));
         }
-        if replaces(table).is_some() || directory.tables().any(|other| replaces(&other.descriptor) == Some(table.id)) {
+        let is_replaced_by = |other: &TableDescriptor| replaces(other) == Some(table.id) && !other.is_automatic();
+        if replaces(table).is_some() || directory.tables().any(|other| is_replaced_by(&other.descriptor)) {
             let text = format!("{} is being replaced: wait until the new view is ready", table.name);
             return Err(Error::new(Reason::TableInUse, text));
         }
+        drop_automatic_replacement(draft, table);
     }
 
     // The definition of a view names its sources, so it must change in the same write.
     let ids: BTreeSet<TableId> = tables.iter().map(|(table, _)| table.id).collect();
     for TableEntry { descriptor, .. } in directory.tables().map(|entry| &**entry) {
         let is_derived = descriptor.view.iter().flat_map(|view| &view.sources).any(|source| ids.contains(source));
-        if is_derived && !ids.contains(&descriptor.id) {
+        let is_dropped = replaces(descriptor).is_some_and(|former| ids.contains(&former));
+        if is_derived && !is_dropped && !ids.contains(&descriptor.id) {
             draft.put(&RowKey::Table(descriptor.id), &with_names(descriptor.clone(), &names)?);
         }
     }

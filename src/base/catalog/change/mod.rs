@@ -22,6 +22,7 @@ mod link_conflicts;
 mod links;
 mod locality;
 mod merges;
+mod migrations;
 mod mirror;
 mod names;
 mod nodes;
@@ -53,6 +54,7 @@ pub use links::{
 };
 pub use locality::{FAMILY_TABLES_MAX, LocalityChange};
 pub use merges::{abandon_merge, begin_merge, finish_merge};
+pub use migrations::{end_migration, finish_migration, replacement_of};
 pub use mirror::{advance_mirror, change_mirror};
 pub use names::forget_names;
 pub use nodes::{

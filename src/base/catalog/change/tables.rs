@@ -6,6 +6,7 @@ use bytes::Bytes;
 
 use super::links::refuse_linked;
 use super::locality::{LocalityChange, change_locality};
+use super::migrations::drop_automatic_replacement;
 use super::{Draft, Write};
 use crate::catalog::directory::{Directory, TableEntry};
 use crate::catalog::rows::{Counter, HistoryRow, RowKey, encode_row};
@@ -274,7 +275,12 @@ pub fn view_named<'a>(directory: &'a Directory, name: &str) -> Result<&'a Arc<Ta
 pub fn replace_former_view(directory: &Directory, next: TableId) -> Result<(String, Write)> {
     let descriptor = directory.descriptor(next).filter(|row| row.state == TableState::Ready).cloned();
     let gone = || Error::new(Reason::UnknownTable, format!("{next} was dropped"));
-    let mut descriptor = descriptor.ok_or_else(gone)?;
+    take_place(directory, descriptor.ok_or_else(gone)?)
+}
+
+/// Like [`replace_former_view`], and stores this descriptor of the replacement.
+pub(super) fn take_place(directory: &Directory, mut descriptor: TableDescriptor) -> Result<(String, Write)> {
+    let next = descriptor.id;
     let Some(view) = &mut descriptor.view else {
         return Err(Error::invalid(format!("{} is a table, not a view", descriptor.name)));
     };
@@ -406,6 +412,7 @@ pub fn drop_table(directory: &Directory, name: &str) -> Result<(TableId, Write)>
     let dropping = TableDescriptor { state: TableState::Dropping, ..descriptor.clone() };
     draft.put(&RowKey::Table(dropping.id), &dropping);
     draft.delete(&RowKey::TableName(name.to_owned()));
+    drop_automatic_replacement(&mut draft, descriptor);
     Ok((dropping.id, draft.finish()?))
 }
 

@@ -41,7 +41,7 @@ pub struct CutSchema {
     pub settings: BTreeMap<String, (u64, Option<u64>)>,
     /// The definition of each view.
     pub views: BTreeMap<String, String>,
-    /// The edition of each view. Empty if the mirror cannot choose editions.
+    /// The edition of each view on the primary. Empty in the cuts of 0.4.0.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub editions: BTreeMap<String, Edition>,
     /// The families and owners. `None` if the primary or the runner cannot have any; the local ones then stay.

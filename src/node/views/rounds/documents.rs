@@ -43,7 +43,7 @@ impl DocumentsAsk {
     /// Reads one page from the local replica, within limits on rows, bytes and time.
     pub async fn answer(&self, member: &Member, deadline: Instant) -> Result<DocumentPage<HexBytes>> {
         let view = entry_of(member, self.view)?;
-        let compiled = CompiledView::for_view(&view, &member.directory()).await?;
+        let compiled = CompiledView::for_view(&view).await?;
         let layout = table_of(member, &view, self.input)?.layout.clone();
         let shard = member.hosted(self.shard)?;
         if matches!(self.input, StepInput::Table(_)) {

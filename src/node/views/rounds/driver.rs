@@ -74,7 +74,7 @@ impl RoundDriver {
     /// Runs round after round until a request fails.
     async fn drive(&self, backoff: &mut Backoff) -> Result<std::convert::Infallible> {
         let member = &*self.member;
-        let compiled = CompiledView::for_view(&*entry_of(member, self.view)?, &member.directory()).await?;
+        let compiled = CompiledView::for_view(&*entry_of(member, self.view)?).await?;
         let plan = compiled.plan()?;
         let mut cut = self.recover(plan).await?;
         let mut wanted = self.wanted.subscribe();

@@ -55,7 +55,11 @@ impl Rounds {
 
         let mut pauses = BTreeMap::new();
         for entry in directory.tables() {
-            let Some(view) = entry.descriptor.view.as_ref().filter(|view| view.has_cuts()) else { continue };
+            let Some(view) =
+                entry.descriptor.view.as_ref().filter(|view| view.has_cuts() && !view.edition.is_retired())
+            else {
+                continue;
+            };
             if self.member.replicas().get(anchor_of(entry).id).is_some_and(|anchor| anchor.is_leader()) {
                 pauses.insert(entry.descriptor.id, view.paused);
             }
@@ -125,7 +129,7 @@ impl Rounds {
         let known = self.compiled.lock().get(&question.view).cloned();
         let compiled = match known {
             Some(compiled) => compiled,
-            None => CompiledView::for_view(&view, &self.member.directory()).await?,
+            None => CompiledView::for_view(&view).await?,
         };
         self.compiled.lock().insert(question.view, compiled.clone());
 

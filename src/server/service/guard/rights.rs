@@ -5,7 +5,7 @@ use std::fmt::Debug;
 use trivet_base::access::Right::{self, Cluster, Read, Schema, Users, Write};
 use trivet_base::access::{Keys, Need, Principal};
 use trivet_base::catalog::Directory;
-use trivet_base::types::{Edition, Error, Reason, Result, percent_encoded};
+use trivet_base::types::{Error, Reason, Result, percent_encoded};
 use trivet_client::orders::EraseParams;
 use trivet_client::orders::schema::{ARCHIVE_BY_USER, CHECKOUT_TABLES, PRODUCT_STOCK, SetUp, USER_BALANCES};
 use trivet_client::orders::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, USER_STATS};
@@ -154,9 +154,6 @@ pub(super) fn run_step(scope: &RightsScope<'_>, request: v1::RunStepRequest) -> 
     let record = check(scope, message)?;
     if request.mirror.is_some() {
         mirror::check_step(scope.caller, &step)?;
-    } else if request.view_edition.is_some_and(|edition| Edition::from(edition) < Edition::Fourth) {
-        // Older editions do not limit the cost of an expression.
-        scope.caller.require(Need::Table(Schema, "*", Keys::ALL))?;
     }
 
     for object in &step.expected {
