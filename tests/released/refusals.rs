@@ -1,11 +1,12 @@
 //! The upgrades that this build refuses. A refused node changes nothing, and its message names the next step.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use trivet_base::types::Level;
 
 use crate::binary::{older_binary, previous_binary, say};
-use crate::harness::{Cluster, binary_path, eventually};
+use crate::harness::{Cluster, Node, binary_path, eventually};
 use crate::levels::{await_migration, level, marked_level, raise};
 use crate::rolling::{restart, started_with};
 
@@ -25,16 +26,24 @@ async fn cluster_of(released: &Path) -> Cluster {
     cluster
 }
 
+/// The mark of a stopped node's store, and the files of its database with their content.
+fn store_of(node: &Node) -> (Level, BTreeMap<PathBuf, Vec<u8>>) {
+    let entries = std::fs::read_dir(node.directory.join("store/db")).expect("the files of the store");
+    let paths = entries.map(|entry| entry.expect("an entry").path());
+    let files = paths.map(|path| (path.clone(), std::fs::read(path).expect("a file")));
+    (marked_level(node), files.collect())
+}
+
 /// Checks that node 1 ends with this advice if it alone gets the new build, and that its release opens its data again.
 async fn assert_cannot_roll(cluster: &mut Cluster, advice: &str) {
     let released = cluster.node(1).program.clone();
     assert_eq!(cluster.stop(1), 0);
-    let marked = marked_level(cluster.node(1));
+    let store = store_of(cluster.node(1));
 
     cluster.node_mut(1).program = binary_path();
     let refused = cluster.node(1).start_refused();
     assert!(refused.code > 0 && refused.err.to_lowercase().contains(advice), "{refused:?}");
-    assert_eq!(marked_level(cluster.node(1)), marked);
+    assert!(store_of(cluster.node(1)) == store, "the refused node has changed its store");
     say(cluster, &released, &["incr", "t", "refusals"]);
 
     cluster.node_mut(1).program = released;
