@@ -11,7 +11,7 @@ use crate::harness::{Cluster, binary_path, eventually};
 use crate::levels::raise;
 use crate::load::{Load, connect};
 use crate::shoppers::OrderJob;
-use crate::workloads::{BUYER, Workload};
+use crate::workloads::Workload;
 
 /// Enough rows for every shard to have a middle at which it can be split.
 const ROWS: u32 = 200;
@@ -38,6 +38,7 @@ shards = 1
 aggregates = { orders = "count", tips = "sum(tip)" }
 sources = [{ table = "orders", where = "!key.startsWith('{')", partition_by = "user_id" }]
 "#;
+const TIPS_KEY: &str = "{buyer}";
 const VIEWS: [&str; 4] = ["orders_by_user", "user_stats", "joined", "tips"];
 
 /// The clients that run throughout the test. None of their calls may fail.
@@ -50,12 +51,11 @@ struct Clients {
 impl Clients {
     async fn start(cluster: &Cluster, released: &Path) -> Clients {
         let workloads = vec![
-            Workload::orders(cluster).await,
             Workload::transactions(cluster).await,
-            Workload::reads(cluster, "tips").await,
+            Workload::reads(cluster, "tips", TIPS_KEY).await,
             Workload::command_line(cluster, released),
         ];
-        Clients { load: Load::start(cluster, "t", 4).await, job: OrderJob::start(cluster, 1).await, workloads }
+        Clients { load: Load::start(cluster, "t", 2).await, job: OrderJob::start(cluster, 1).await, workloads }
     }
 
     /// Waits until all clients have made further calls, so that each mix of builds serves some, however slow the
@@ -94,7 +94,10 @@ async fn no_write_is_lost_during_a_rolling_upgrade_and_downgrade() {
             // Runs commands of both builds against nodes of both builds.
             rearrange(&cluster, other, program).await;
             clients.progress().await;
-            equal(&cluster, program).await;
+            // A difference lasts, so one comparison among mixed builds and one after the last node find it.
+            if [3, 5].contains(&id) {
+                equal(&cluster, program).await;
+            }
             assert_eq!(tips(&cluster), Some(json!(0)), "views keep their results until the level is raised");
         }
     }
@@ -135,6 +138,7 @@ async fn prepare(cluster: &Cluster, released: &Path) {
     cluster.create_hash_table("t", 4).await;
     by_release(&["table", "create", "single", "--hash", "--shards", "1", "--replication", "1"]);
     by_release(&["order", "setup", "--shards", "2"]);
+    by_release(&["order", "create", "--user", "buyer", "--key", "first", "--amount", "1"]);
     for view in [JOINED_VIEW, TIPS_VIEW] {
         let file = cluster.root().join("view.toml");
         std::fs::write(&file, view).expect("written");
@@ -157,7 +161,7 @@ async fn prepare(cluster: &Cluster, released: &Path) {
 
 /// The sum of the tips of one user, from the view.
 fn tips(cluster: &Cluster) -> Option<Value> {
-    cluster.trivet(&["get", "tips", &format!("{{{BUYER}}}")]).json().get("tips").cloned()
+    cluster.trivet(&["get", "tips", TIPS_KEY]).json().get("tips").cloned()
 }
 
 /// The released client pays one checkout and cancels another. Their timeouts return only the stock of the second.

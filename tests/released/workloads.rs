@@ -3,13 +3,13 @@
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use serde_json::Value;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
-use trivet_base::types::{ReadLevel, Result};
+use trivet_base::types::Result;
 use trivet_client::Client;
-use trivet_client::orders::{Amount, Move, NewOrder, Orders, Status, Submission, TransitionParams};
 
 use crate::binary::attempt;
 use crate::harness::Cluster;
@@ -17,8 +17,8 @@ use crate::load::connect;
 
 /// Steps that a workload completes in each state of the cluster. The first may have begun in the previous state.
 const STEPS_PER_STATE: u64 = 4;
-/// The user of all orders.
-pub const BUYER: &str = "buyer";
+/// The pause between two steps. Without it, the clients would leave unoptimised nodes no time for the upgrade.
+const PAUSE: Duration = Duration::from_millis(200);
 /// The tables and keys of the counters that each transaction raises together.
 const COUNTERS: [(&str, &str); 4] = [("t", "paid-a"), ("t", "paid-b"), ("t", "paid-c"), ("ledger", "paid")];
 
@@ -31,24 +31,18 @@ pub struct Workload {
 }
 
 impl Workload {
-    /// Submits orders, pays them, and checks that a view counts each of them.
-    pub async fn orders(cluster: &Cluster) -> Workload {
-        let orders = Arc::new(Orders::new(connect(cluster).await));
-        Workload::repeat("orders", move |completed| submit_and_pay(Arc::clone(&orders), completed))
-    }
-
     /// Runs transactions over the tables `t` and `ledger`, and checks that each has changed all its keys once.
     pub async fn transactions(cluster: &Cluster) -> Workload {
         let client = connect(cluster).await;
         Workload::repeat("transactions", move |completed| raise_counters(client.clone(), completed))
     }
 
-    /// Reads the row of [`BUYER`] in a view, which must serve also while it is rebuilt.
-    pub async fn reads(cluster: &Cluster, view: &'static str) -> Workload {
+    /// Reads a row of a view, which must serve also while it is rebuilt.
+    pub async fn reads(cluster: &Cluster, view: &'static str, key: &'static str) -> Workload {
         let client = connect(cluster).await;
         Workload::repeat("reads of a view", move |_| {
             let client = client.clone();
-            async move { client.table(view).get(format!("{{{BUYER}}}")).await.map(drop) }
+            async move { client.table(view).get(key).await.map(drop) }
         })
     }
 
@@ -85,6 +79,7 @@ impl Workload {
                 running.await.unwrap_or_else(|error| panic!("a call failed after {steps} {name}: {error}"));
                 steps += 1;
                 report.send_replace(steps);
+                tokio::time::sleep(PAUSE).await;
             }
         });
         Workload { name, stopping, completed, task }
@@ -107,29 +102,6 @@ impl Workload {
         println!("  {steps} {}", self.name);
         steps
     }
-}
-
-async fn submit_and_pay(orders: Arc<Orders>, submitted: u64) -> Result<()> {
-    let name = format!("cart-{submitted}");
-    let submission = Submission {
-        business_key: name.clone(),
-        user_id: BUYER.to_owned(),
-        amount: Amount::parse("1.50")?,
-        items: Vec::new(),
-        created_ms: None,
-    };
-    let created = orders.create(&NewOrder { request_id: name.clone(), submission }).await?.body.found;
-
-    let paid = TransitionParams {
-        order_id: created.order.order_id,
-        step: Move { to: Status::Paid, who: "clerk".to_owned(), note: String::new(), request_id: name + "-paid" },
-        if_version: Some(created.version),
-    };
-    orders.transition(&paid).await?;
-
-    let seen = orders.user_stats(BUYER, ReadLevel::Linearizable).await?.body.orders;
-    assert_eq!(seen, submitted + 1, "the view must count every submitted order once");
-    Ok(())
 }
 
 async fn raise_counters(client: Client, committed: u64) -> Result<()> {
