@@ -85,7 +85,7 @@ async fn has_rows(cluster: &Cluster, view: &str, rows: u64) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice released"]
+#[ignore = "slice upgrades"]
 async fn raising_the_level_rebuilds_views_under_writes_and_after_a_killed_leader() {
     let Some(release) = previous_binary() else { return };
     let mut cluster = cluster_of(&release, 3).await;
@@ -156,7 +156,7 @@ async fn raising_the_level_rebuilds_views_under_writes_and_after_a_killed_leader
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice released"]
+#[ignore = "slice upgrades"]
 async fn retired_views_are_rebuilt_or_refuse_reads_and_name_the_correction() {
     let Some(release) = older_binary() else { return };
     let mut cluster = cluster_of(&release, 1).await;
@@ -225,7 +225,7 @@ async fn retired_views_are_rebuilt_or_refuse_reads_and_name_the_correction() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice released"]
+#[ignore = "slice upgrades"]
 async fn a_mirror_gives_the_results_of_its_primary_before_and_after_the_upgrade() {
     let Some(release) = previous_binary() else { return };
     let primary = cluster_of(&release, 1).await;

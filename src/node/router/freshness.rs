@@ -118,7 +118,7 @@ impl Freshness {
     ///
     /// Errors: `VIEW_BEHIND`, which names the sources that the view lags behind; `TOO_STALE`, which names the leader,
     /// if a follower does not catch up in time.
-    pub(super) async fn reach_rows(
+    pub async fn reach_rows(
         self: &Arc<Self>,
         entry: &TableEntry,
         view: &ViewDescriptor,

@@ -80,7 +80,7 @@ pub async fn digests_here(node: &Node, question: DigestsAsk) -> Result<DigestPag
         // The replacement is complete and verified, although the catalog does not say so yet.
         let view = ViewDescriptor { ready: true, ..view.clone() };
         let until = node.clock().now() + CATCH_UP_TIME;
-        let reached = node.freshness().reach_view(entry, &view, &shard, ReadLevel::Linearizable, until);
+        let reached = node.freshness().reach_rows(entry, &view, &shard, None, ReadLevel::Linearizable, until);
         has_caught_up = Box::pin(reached).await.is_ok();
     }
     shard.catch_up(deadline, false).await?;
