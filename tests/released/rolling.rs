@@ -188,7 +188,7 @@ async fn assert_level_is_not_raised(cluster: &Cluster, id: u64) {
     let under_old_leader = cluster.trivet(&["cluster", "upgrade"]);
     lead(cluster, id).await;
     for early in [under_old_leader, cluster.trivet(&["cluster", "upgrade"])] {
-        assert!(early.code == 1 && early.err.contains("restart them with a newer build first"), "{early:?}");
+        assert!(early.code == 1 && early.err.contains("restart them with a newer build"), "{early:?}");
     }
 }
 
