@@ -48,7 +48,10 @@ const FORMS: &str = "A + B; A - B; A * B; A / B; A % B; A == B; A != B; A < B; A
     decimal(A); string(A); size(A); round(A, 1); sum(A); avg(A); max(A); type(A) == int; lower(A); upper(A); trim(A); \
     A.split('/')[0]; A.substring(1, 2); A.startsWith('4'); A.matches(r'^\\W?\\d'); date(A); date(A, 'Europe/Paris'); \
     timestamp(A).getHours('-01:30'); string(timestamp(A) + duration('1.5s')); A.exists(e, e == 42); \
-    A.all(e, e != 7); A.exists_one(e, e > 7); size(A.filter(e, e != 42)); sum(A.map(e, e * 2))";
+    A.all(e, e != 7); A.exists_one(e, e > 7); size(A.filter(e, e != 42)); sum(A.map(e, e * 2)); \
+    avg([A, B]) > 24; sum([A, B]) / 4 > 12; A / B > 0; A + B == 84; [A] == [B]; {'k': A} != {'k': B}; A[B]; \
+    round(A, B); A.substring(B); date(A) == B; timestamp(A) <= B; int(A) == B; A.exists(e, e < B); 7 in [A, B]; \
+    type(A * B) == int; abs(A) < B";
 const DOCUMENTS_PER_TABLE: usize = 80;
 const NESTED_EXPRESSIONS: usize = 100;
 
