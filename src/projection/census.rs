@@ -332,7 +332,7 @@ impl Definition {
         let Some(declared) = self.sources.get(source) else { return Ok(fields) };
         fields.extend(declared.for_each.clone());
         fields.extend(declared.paths().into_iter().filter(|path| !declared.fields.contains_key(path)));
-        for expression in SourceExpressions::compile(self, declared, Edition::Sixth)?.iter() {
+        for expression in SourceExpressions::compile(self, declared, Edition::Previous)?.iter() {
             if !matches!(expression.place, ExpressionPlace::Aggregate(_)) {
                 fields.extend(expression.expected_fields(declared.for_each.as_deref()));
             }
@@ -381,8 +381,8 @@ sum = "sum(amount)"
 
     fn surveyor(text: &str) -> Surveyor {
         let definition = Definition::parse(text).expect("one");
-        let projector = Projector::compile(&definition, Edition::NEWEST).expect("one");
-        Surveyor::compile(&definition, 0, projector, Edition::NEWEST).expect("one")
+        let projector = Projector::compile(&definition, Edition::Current).expect("one");
+        Surveyor::compile(&definition, 0, projector, Edition::Current).expect("one")
     }
 
     fn order(user: &str, state: &str, amount: &str) -> String {
@@ -452,8 +452,8 @@ sum = "sum(amount)"
         );
         let definition = Definition::parse(&format!("{text}\n[aggregates]\nsum = \"sum(amount)\"")).expect("one");
         let census = |source, document: &str| {
-            let projector = Projector::compile(&definition, Edition::NEWEST).expect("one");
-            let mut survey = Surveyor::compile(&definition, source, projector, Edition::NEWEST).expect("one");
+            let projector = Projector::compile(&definition, Edition::Current).expect("one");
+            let mut survey = Surveyor::compile(&definition, source, projector, Edition::Current).expect("one");
             survey.add(b"a", document.as_bytes());
             survey.census()
         };

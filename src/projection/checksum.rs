@@ -270,8 +270,8 @@ mod tests {
 
     /// The rows of the naive model, and the checksum of the documents.
     fn view_of(definition: &Definition, documents: &[(u32, &str, &str)]) -> (BTreeMap<Bytes, Bytes>, ViewSum) {
-        let projector = Projector::compile(definition, Edition::NEWEST).unwrap();
-        let mut model = Recompute::compile(definition, Edition::NEWEST).unwrap();
+        let projector = Projector::compile(definition, Edition::Current).unwrap();
+        let mut model = Recompute::compile(definition, Edition::Current).unwrap();
         let mut sum = ViewSum::new(projector.kind(), BUCKETS);
 
         for ((user, n, m), key) in documents.iter().zip(b'a'..) {
@@ -289,7 +289,7 @@ mod tests {
     }
 
     fn suspects(definition: &Definition, rows: &BTreeMap<Bytes, Bytes>, expected: &ViewSum) -> Suspects {
-        let mut stored = StoredSum::new(Projector::compile(definition, Edition::NEWEST).unwrap(), BUCKETS);
+        let mut stored = StoredSum::new(Projector::compile(definition, Edition::Current).unwrap(), BUCKETS);
         rows.iter().for_each(|(key, value)| stored.add(key, value.clone()).unwrap());
         stored.finish().unwrap().suspects(expected)
     }

@@ -92,7 +92,7 @@ impl Definition {
     /// Parses and checks a definition, TOML or JSON. `INVALID_REQUEST` says what is wrong with it.
     pub fn parse(text: &str) -> Result<Definition> {
         let definition = Definition::parse_without_expressions(text)?;
-        definition.compile_expressions(Edition::Sixth)?;
+        definition.compile_expressions(Edition::Previous)?;
         Ok(definition)
     }
 

@@ -95,7 +95,7 @@ fn add_join_paths(joins: &[(String, Join)], outer: &str, paths: &mut BTreeSet<St
     for (name, join) in joins {
         let outer = format!("{outer}{name}.");
         let condition =
-            join.filter.as_deref().and_then(|text| SourceExpressions::of_condition(text, Edition::Sixth).ok());
+            join.filter.as_deref().and_then(|text| SourceExpressions::of_condition(text, Edition::Previous).ok());
         let read = condition.iter().flat_map(SourceExpressions::iter).flat_map(|it| it.read_paths(None, &[]));
 
         // Only the paths into inner joins matter. A join does not use its own field.

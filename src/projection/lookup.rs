@@ -81,7 +81,7 @@ impl KeyFormat {
         };
         let common = first.iter().enumerate().take_while(is_common).count();
         let labels = definition.labels().into_iter().map(str::to_owned).collect();
-        KeyFormat { kind: definition.kind, edition: Edition::NEWEST, labels, sources, common }
+        KeyFormat { kind: definition.kind, edition: Edition::Current, labels, sources, common }
     }
 
     /// The format for a view of this edition.
@@ -399,7 +399,7 @@ mod tests {
         #[test]
         fn a_lookup_finds_what_filtering_and_sorting_the_documents_finds(
             descending in any::<[bool; 3]>(),
-            edition in select(vec![Edition::Sixth, Edition::NEWEST]),
+            edition in select(vec![Edition::Previous, Edition::Current]),
             rows in vec((select(vec!["u", "u v"]), [scalar(), scalar(), scalar()]), 1..60),
             equal in 0..3_usize,
             lower in prop::option::of((scalar(), any::<bool>())),
@@ -461,7 +461,7 @@ mod tests {
     fn type_probes_select_the_rows_with_the_type_of_the_operand_and_those_with_any_value() {
         for order_by in [["a", "b"], ["-a", "-b"]] {
             let definition = definition("rekeyed", &[ordered_by("t", &order_by)]);
-            let projector = Projector::compile(&definition, Edition::NEWEST).expect("a definition");
+            let projector = Projector::compile(&definition, Edition::Current).expect("a definition");
             let format = KeyFormat::of(&definition);
             let probes = format.type_probes(&Lookup::of(["u"]).above("b", 9).equal("a", Value::Null)).expect("probes");
             let [probe] = &probes[..] else { panic!("null has no type to probe: {probes:?}") };
@@ -480,7 +480,7 @@ mod tests {
     fn a_lookup_decodes_the_source_and_the_element_under_a_tag_of_several_values() {
         let source = |table: &str, field: &str| json!({"table": table, "for_each": "items", "partition_by": ["items.shop", "day"], "order_by": [field]});
         let definition = definition("rekeyed", &[source("t", "at"), source("s", "time")]);
-        let projector = Projector::compile(&definition, Edition::NEWEST).expect("a definition");
+        let projector = Projector::compile(&definition, Edition::Current).expect("a definition");
         let document = json!({"day": "mon day", "time": 7, "items": [{"shop": "x"}, {"shop": r"a,\b"}]});
         let format = KeyFormat::of(&definition);
         let (start, end) = format.range("v", &Lookup::of([r"a,\b", "mon day"]).at_least("at", 7)).expect("a range");

@@ -115,7 +115,7 @@ mod tests {
             let expected = tag.map(|tag| slot(tag.as_bytes()));
             assert_eq!(Vec::from_iter(path.slots_of(value.as_bytes())), Vec::from_iter(expected), "{value}");
 
-            for edition in [Edition::Sixth, Edition::NEWEST] {
+            for edition in [Edition::Previous, Edition::Current] {
                 let projector = Projector::compile(&definition, edition).unwrap();
                 let effects = projector.effects(0, b"k", None, Some(value.as_bytes())).effects;
                 let visible = effects.iter().find(|effect| !crate::hides(&effect.key()));

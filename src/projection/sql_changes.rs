@@ -77,7 +77,7 @@ mod tests {
         let rows = documents.iter().enumerate().map(|(number, document)| (key(number), document.clone().into()));
         let table: BTreeMap<Bytes, Bytes> = rows.collect();
 
-        let [previous, sql] = [Edition::Sixth, Edition::Seventh]
+        let [previous, sql] = [Edition::Previous, Edition::Current]
             .map(|edition| MemoryView::compute(definition, edition, vec![table.clone()]).expect("a view").all_rows());
         previous == sql
     }

@@ -208,7 +208,7 @@ proptest! {
 
     #[test]
     fn incrementally_maintained_view_rows_match_a_full_recomputation(history in history(), folded in any::<bool>(), sixth in any::<bool>()) {
-        let edition = if sixth { Edition::Sixth } else { Edition::NEWEST };
+        let edition = if sixth { Edition::Previous } else { Edition::Current };
         for text in [REKEYED, INCLUDING, AGGREGATE, MERGED] {
             let definition = Definition::parse(text).expect("it is one");
             let projector = Projector::compile(&definition, edition).expect("it is one");
@@ -245,7 +245,7 @@ proptest! {
     #[test]
     fn damaged_rows_do_not_stop_view_maintenance(history in history(), harm in prop::collection::vec(any::<u8>(), 0..9)) {
         let definition = Definition::parse(AGGREGATE).expect("it is one");
-        let projector = Projector::compile(&definition, Edition::NEWEST).expect("it is one");
+        let projector = Projector::compile(&definition, Edition::Current).expect("it is one");
         let mut view = Stored::default();
         for ((source, number), value, flush) in &history {
             let effects = projector.effects(*source, &[*number], None, value.as_deref().map(str::as_bytes)).effects;
@@ -266,7 +266,7 @@ proptest! {
             "sources": [{"table": "t", "partition_by": "u", "where": words.join(" ")}],
         });
         if let Ok(definition) = Definition::parse(&text.to_string()) {
-            let projector = Projector::compile(&definition, Edition::NEWEST).expect("it was checked");
+            let projector = Projector::compile(&definition, Edition::Current).expect("it was checked");
             let value = br#"{"u":1,"n":-9223372036854775808,"f":1e300,"s":"\u00e4","l":[1,[2]],"o":{"n":null}}"#;
             let once = projector.effects(0, b"k", None, Some(value));
             prop_assert_eq!(&once, &projector.effects(0, b"k", None, Some(value)));
@@ -289,7 +289,7 @@ proptest! {
 fn view_rows_have_the_documented_keys_and_values() {
     let view = |text: &str, rows: &[(usize, &str, String)]| {
         let definition = Definition::parse(text).expect("it is one");
-        let mut computed = Recompute::compile(&definition, Edition::NEWEST).expect("it is one");
+        let mut computed = Recompute::compile(&definition, Edition::Current).expect("it is one");
         rows.iter()
             .for_each(|(source, key, value)| computed.add(*source, key.as_bytes(), value.as_bytes()).expect("memory"));
         Stored(computed.rows().expect("memory")).shown()
@@ -416,7 +416,7 @@ fn errors_for_invalid_view_definitions_name_the_cause() {
 fn errors_about_bad_documents_name_the_cause_but_no_document_values() {
     let bad = |text: &str, value: &str| {
         let definition = Definition::parse(text).expect("it is one");
-        let projector = Projector::compile(&definition, Edition::NEWEST).expect("one");
+        let projector = Projector::compile(&definition, Edition::Current).expect("one");
         let Derived { bad, flaw, .. } = projector.derive(0, b"o", value.as_bytes());
         bad.or(flaw)
     };
@@ -467,7 +467,7 @@ fn a_retired_view_cannot_be_compiled_or_read_but_can_be_replaced() {
                 assert!(error.is_some_and(|error| error.message.contains("view rebuild")), "{edition:?}");
             }
 
-            assert_eq!(definition.table_fields(edition), definition.table_fields(Edition::NEWEST));
+            assert_eq!(definition.table_fields(edition), definition.table_fields(Edition::Current));
             let sample = ReplacementSample::new(&definition, edition, &definition, Level::NEWEST, limits);
             assert!(sample.expect("a sample").next_read().is_none());
         }

@@ -55,7 +55,7 @@ impl SharedTagSearch {
 impl Definition {
     /// The [remarks](Self::remarks) on a view of the newest edition, without a look at documents.
     pub fn warnings(&self) -> Vec<String> {
-        self.remarks(&[], Edition::NEWEST)
+        self.remarks(&[], Edition::Current)
     }
 
     /// Warns of calculations that the view does not compute, of unused computed fields and joins, and of the values in

@@ -249,7 +249,7 @@ mod tests {
         let kinds = [("rekeyed", "order_by = ['-n']"), ("aggregate", aggregates), ("merged", "as = 'part'")];
         for (source, (kind, rest)) in kinds.into_iter().flat_map(|kind| [(SOURCE, kind), (ELEMENTS, kind)]) {
             let definition = Definition::parse(&format!("name = 'v'\nkind = '{kind}'\n{source}\n{rest}")).expect(kind);
-            let projector = Projector::compile(&definition, Edition::NEWEST).expect(kind);
+            let projector = Projector::compile(&definition, Edition::Current).expect(kind);
             for (users, bytes_max, only_groups) in
                 [(1, 3_000, false), (9, 1, false), (9, 3_000, true), (30, 9_000, false)]
             {
@@ -262,7 +262,7 @@ mod tests {
                     (format!("k{}", number * 37 % 61), document)
                 };
                 let documents: Vec<_> = (0..if source == SOURCE { 61 } else { 23 }).map(document).collect();
-                let mut model = Recompute::compile(&definition, Edition::NEWEST).expect(kind);
+                let mut model = Recompute::compile(&definition, Edition::Current).expect(kind);
                 documents.iter().for_each(|(key, value)| model.add(0, key.as_bytes(), value.as_bytes()).expect(kind));
                 let mut expected = model.rows().expect(kind);
                 let mut expected_sum = RowSum::default();

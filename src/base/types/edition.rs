@@ -14,33 +14,30 @@ pub enum Edition {
     /// because nodes of 0.6.0 still follow it.
     Retired(u8),
     /// The results of 0.6.0.
-    Sixth,
+    Previous,
     /// The results of SQL. Needs [`Level::SQL_RESULTS`].
-    Seventh,
+    Current,
 }
 
 impl Edition {
-    /// The edition of new views at the newest feature level.
-    pub const NEWEST: Edition = Edition::Seventh;
-
     /// The edition of new views at this feature level.
     pub fn of_level(level: Level) -> Edition {
-        if level >= Level::SQL_RESULTS { Edition::Seventh } else { Edition::Sixth }
+        if level >= Level::SQL_RESULTS { Edition::Current } else { Edition::Previous }
     }
 
     /// The edition that is nearest to this one, among those that a mirror at this feature level can compute.
     pub fn for_copy(self, level: Level) -> Edition {
-        self.clamp(Edition::Sixth, Edition::of_level(level))
+        self.clamp(Edition::Previous, Edition::of_level(level))
     }
 
     /// Whether this build cannot compute the view's rows, so that the view must be rebuilt.
     pub fn is_retired(self) -> bool {
-        self < Edition::Sixth
+        self < Edition::Previous
     }
 
     /// Whether the view gives the results of SQL, instead of those of the previous release.
     pub fn gives_sql_results(self) -> bool {
-        self >= Edition::Seventh
+        self >= Edition::Current
     }
 
     /// Whether this is the first edition. Catalog rows omit the edition if it is the first.
@@ -61,8 +58,8 @@ impl From<u32> for Edition {
     fn from(number: u32) -> Edition {
         match number {
             0..=5 => Edition::Retired(number.max(1) as u8),
-            6 => Edition::Sixth,
-            _ => Edition::NEWEST,
+            6 => Edition::Previous,
+            _ => Edition::Current,
         }
     }
 }
@@ -71,8 +68,8 @@ impl From<Edition> for u32 {
     fn from(edition: Edition) -> u32 {
         match edition {
             Edition::Retired(number) => number.into(),
-            Edition::Sixth => 6,
-            Edition::Seventh => 7,
+            Edition::Previous => 6,
+            Edition::Current => 7,
         }
     }
 }
@@ -88,7 +85,7 @@ mod tests {
             assert_eq!(serde_json::to_string(&edition).expect("a number"), number.to_string());
             assert_eq!((edition.is_retired(), edition.is_first()), (number <= 5, number == 1));
         }
-        assert_eq!(serde_json::from_str::<Edition>("8").expect("a number"), Edition::NEWEST);
+        assert_eq!(serde_json::from_str::<Edition>("8").expect("a number"), Edition::Current);
     }
 
     #[test]

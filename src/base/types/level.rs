@@ -17,14 +17,6 @@ pub struct Level(pub u32);
 impl Level {
     /// The level of a catalog or a store that records none.
     pub const FIRST: Level = Level(0);
-    /// From this level on, shards run transactions, patches, increments with bounds and changes of a time to live.
-    pub const TRANSACTIONS: Level = Level(3);
-    /// From this level on, a mirror gets its primary's leases, daily counts, request ids, source ages and view editions.
-    pub const MIRROR_PROMISES: Level = Level(4);
-    /// From this level on, new views order texts that are times by time.
-    pub const TIME_ORDER: Level = Level(4);
-    /// From this level on, new views follow [`Edition::Sixth`](super::Edition::Sixth).
-    pub const VIEW_NULLS: Level = Level(5);
     /// From this level on, views give the results of SQL.
     pub const SQL_RESULTS: Level = Level(6);
     /// The level of the previous release, and the oldest one at which this build serves.

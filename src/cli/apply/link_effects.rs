@@ -109,7 +109,7 @@ pub async fn refuse_waits_for_old_views(plan: &mut ApplyPlan<'_>, admin: &Admin)
         };
         for (name, new) in &plan.file.links {
             let Some((old, _)) = stored.get(name.get_ref()) else { continue };
-            let used = view.definition.table_fields(Edition::NEWEST).unwrap_or_default();
+            let used = view.definition.table_fields(Edition::Current).unwrap_or_default();
             let is_lost = |table: &str, column: &str| !omits(old, table, column) && omits(new, table, column);
             let losing = used.into_iter().filter(|it| it.named.iter().any(|column| is_lost(&it.table, column)));
             losers.extend(losing.map(|used| (place, used.table)));

@@ -60,7 +60,7 @@ fn check_name(view: &Definition, earlier: &[DeclaredView]) -> Result<(), String>
 
 /// Adds what a view reads.
 fn select(view: &Definition, selection: &mut Selection) -> Result<()> {
-    for fields in view.table_fields(Edition::NEWEST)? {
+    for fields in view.table_fields(Edition::Current)? {
         if fields.is_whole {
             selection.add_table(&fields.table);
         }

@@ -120,8 +120,8 @@ async fn ask_nodes(node: &Node, directory: &Directory, mark: Option<Level>) -> B
     join_all(asked).await.into_iter().flatten().collect()
 }
 
-/// The result of a check of the feature level or the edition in `directory`. A node that has lost its disk knows neither
-/// until it has the catalog, so its refusal is only temporary.
+/// The result of a check against `directory`. A node that has lost its disk has no catalog at first, so its refusal is
+/// only temporary.
 pub fn once_known<T>(directory: &Directory, checked: Result<T>) -> Result<T> {
     match checked {
         Err(_) if directory.cluster().is_none() => Err(Error::new(

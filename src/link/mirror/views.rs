@@ -62,7 +62,7 @@ pub fn gaps(theirs: &[MirroredTable], ours: &[MirroredTable]) -> Vec<(String, Vi
             Some(copy) if copy.paused => ViewGap::Paused,
             Some(copy) if !copy.ready || copy.edition.is_retired() => ViewGap::Building,
             Some(copy) if !is_defined_as(copy, &original.definition, Some(original.edition)) => ViewGap::Building,
-            Some(copy) if copy.edition != original.edition.max(Edition::Sixth) => ViewGap::OtherEdition,
+            Some(copy) if copy.edition != original.edition.max(Edition::Previous) => ViewGap::OtherEdition,
             Some(_) => return None,
             None => ViewGap::Building,
         };

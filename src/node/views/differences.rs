@@ -91,9 +91,9 @@ mod tests {
             let text = "name = 'v'\nkind = 'aggregate'\n[[sources]]\ntable = 't'\npartition_by = 'user'\n\
                         [aggregates]\nmost = 'max(n)'";
             let definition = Definition::parse(text).unwrap();
-            let projector = Projector::compile(&definition, Edition::NEWEST).unwrap();
+            let projector = Projector::compile(&definition, Edition::Current).unwrap();
 
-            let mut model = Recompute::compile(&definition, Edition::NEWEST).unwrap();
+            let mut model = Recompute::compile(&definition, Edition::Current).unwrap();
             let mut parts = Vec::new();
             for n in 0..documents {
                 let key = format!("k{n}");

@@ -132,7 +132,7 @@ mod tests {
 
     fn compiled(name: &str) -> Arc<CompiledView> {
         let text = format!("name = '{name}'\nkind = 'rekeyed'\n[[sources]]\ntable = 't'\npartition_by = 'user'");
-        CompiledView::shared((text, Edition::NEWEST)).expect("a definition")
+        CompiledView::shared((text, Edition::Current)).expect("a definition")
     }
 
     /// The test has one thread, as a small node has for its calls.

@@ -20,7 +20,7 @@ fn rows(projector: &Projector, document: &str) -> Result<Vec<String>, String> {
 /// The row of a document in a view with these fields, or why the document is bad.
 fn row(fields: &Value, document: &Value) -> Result<Value, String> {
     let include: Vec<&String> = fields.as_object().unwrap().keys().collect();
-    let projector = Projector::compile(&view(json!({"fields": fields, "include": include})), Edition::NEWEST).unwrap();
+    let projector = Projector::compile(&view(json!({"fields": fields, "include": include})), Edition::Current).unwrap();
     let parts = projector.contributions(0, b"k", document.to_string().as_bytes())?;
     Ok(serde_json::from_slice(&parts[0].rows[0].1).unwrap())
 }
@@ -53,7 +53,7 @@ fn computed_fields_read_each_other_in_any_order_and_stored_fields_first() {
     assert_eq!(row(&fields, &json!({"price": "2.50", "quantity": 2})), Ok(expected));
 
     let large = view(json!({"fields": {"net": "doc.total - 10"}, "where": "net > 50 && doc.net < 90"}));
-    let projector = Projector::compile(&large, Edition::NEWEST).unwrap();
+    let projector = Projector::compile(&large, Edition::Current).unwrap();
     let passes = |total: i32| !rows(&projector, &json!({"total": total}).to_string()).unwrap().is_empty();
     assert_eq!([60, 61, 100].map(passes), [false, true, false]);
     assert_eq!(large.warnings(), [""; 0]);

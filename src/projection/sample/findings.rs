@@ -44,7 +44,9 @@ impl MatchFindings {
         named.extend(join.include.iter().flatten().cloned());
         if let Some(filter) = &join.filter {
             named.extend(
-                SourceExpressions::of_condition(filter, Edition::Sixth)?.iter().flat_map(|it| it.expected_fields(None)),
+                SourceExpressions::of_condition(filter, Edition::Previous)?
+                    .iter()
+                    .flat_map(|it| it.expected_fields(None)),
             );
         }
 

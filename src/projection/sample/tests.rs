@@ -79,17 +79,17 @@ fn parse(text: &str) -> Definition {
 }
 
 fn sample(text: &str, limits: SampleLimits) -> ViewSample {
-    run(ViewSample::compile(&parse(text), Edition::NEWEST, limits).expect("compiled"))
+    run(ViewSample::compile(&parse(text), Edition::Current, limits).expect("compiled"))
 }
 
 fn whole_view(text: &str) -> Vec<(Bytes, Bytes)> {
     let definition = parse(text);
     let tables = definition.source_tables().into_iter().map(table).collect();
-    MemoryView::compute(&definition, Edition::NEWEST, tables).and_then(|view| view.rows()).expect("computed")
+    MemoryView::compute(&definition, Edition::Current, tables).and_then(|view| view.rows()).expect("computed")
 }
 
 fn risks(old: &str, new: &str, limits: SampleLimits) -> ReplacementRisks {
-    let sample = ReplacementSample::new(&parse(old), Edition::NEWEST, &parse(new), Level::NEWEST, limits);
+    let sample = ReplacementSample::new(&parse(old), Edition::Current, &parse(new), Level::NEWEST, limits);
     run(sample.expect("compiled")).risks()
 }
 
@@ -210,7 +210,7 @@ fn the_order_of_groups_and_whole_transactions_count_as_differences() {
 
 #[test]
 fn the_cost_of_a_change_follows_the_steps() {
-    let cost = ViewCost::of(&parse(ORDERS), Edition::NEWEST).expect("planned");
+    let cost = ViewCost::of(&parse(ORDERS), Edition::Current).expect("planned");
     let changes = cost.changes.iter().map(|it| (it.table.as_str(), it.versions, it.versions_per_match));
     assert_eq!(Vec::from_iter(changes), [("orders", 2, 0), ("lines", 1, 1), ("products", 0, 0), ("users", 0, 0)]);
     assert_eq!(cost.steps, ["join lines", "store the rows"]);

@@ -41,7 +41,7 @@ impl Definition {
     /// What the view reads from each of [`Definition::source_tables`], in their order.
     pub fn table_fields(&self, edition: Edition) -> Result<Vec<TableFields>> {
         // A retired view needs these fields once it is rebuilt.
-        let edition = edition.max(Edition::Sixth);
+        let edition = edition.max(Edition::Previous);
         let empty = |table: &str| TableFields { table: table.to_owned(), ..TableFields::default() };
         let mut collector = FieldCollector { tables: self.source_tables().into_iter().map(empty).collect(), edition };
 
@@ -121,7 +121,7 @@ mod tests {
     use super::*;
 
     fn fields(definition: &str) -> Vec<String> {
-        let tables = Definition::parse(definition).unwrap().table_fields(Edition::NEWEST).unwrap();
+        let tables = Definition::parse(definition).unwrap().table_fields(Edition::Current).unwrap();
         let shown = |TableFields { table, named, is_whole }| {
             format!("{table}: {}{}", Vec::from_iter(named).join(" "), if is_whole { " *" } else { "" })
         };

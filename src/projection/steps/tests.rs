@@ -52,9 +52,9 @@ fn table(rows: &[Value]) -> Table {
 }
 
 fn evaluate(definition: &str, tables: Vec<Table>) -> MemoryView {
-    let definition = Definition::parse(definition).unwrap().for_edition(Edition::NEWEST).unwrap();
-    definition.check_expressions(Edition::NEWEST).unwrap();
-    MemoryView::compute(&definition, Edition::NEWEST, tables).unwrap()
+    let definition = Definition::parse(definition).unwrap().for_edition(Edition::Current).unwrap();
+    definition.check_expressions(Edition::Current).unwrap();
+    MemoryView::compute(&definition, Edition::Current, tables).unwrap()
 }
 
 fn values(view: &MemoryView) -> Value {
@@ -177,7 +177,7 @@ fn definitions_that_cannot_work_are_refused() {
         (ORDERS.replace("] }", "], include = ['n'] }\nwhere = 'doc.lines.all(l, has(l.x))'"), "add x to include"),
         (BEST_SELLERS.replace("-pieces", "n"), "the rows hold product, lines"),
     ] {
-        let compiled = Definition::parse(&definition).and_then(|parsed| ViewPlan::compile(&parsed, Edition::NEWEST));
+        let compiled = Definition::parse(&definition).and_then(|parsed| ViewPlan::compile(&parsed, Edition::Current));
         let message = compiled.err().expect(hint).message;
         assert!(message.contains(hint), "{message}");
     }
@@ -212,7 +212,7 @@ fn the_stored_rows_of_steps_keep_their_form() {
         r#"{^2:"p"}^t 2 1 0 1"#,
         r#"{all}:cffd:40700000/"p" {"product":"p","lines":1,"pieces":0,"most":null,"buyers":1}"#,
     ];
-    assert_eq!(rows(Edition::Sixth), previous);
+    assert_eq!(rows(Edition::Previous), previous);
 
     let with_sql_results = [
         r#"{^1:3/^2:"p"/5} {}"#,
@@ -221,7 +221,7 @@ fn the_stored_rows_of_steps_keep_their_form() {
         r#"{^2:"p"}^t 2 1 0 0 1 0"#,
         r#"{all}:ef:40700000/"p" {"product":"p","lines":1,"pieces":null,"most":null,"buyers":1}"#,
     ];
-    assert_eq!(rows(Edition::Seventh), [&previous[..3], &with_sql_results].concat());
+    assert_eq!(rows(Edition::Current), [&previous[..3], &with_sql_results].concat());
 }
 
 /// Runs one round. Each page has a reader of its own, and the pages of an input arrive in reverse order.

@@ -66,7 +66,7 @@ fn computed_fields_keep_all_digits() {
         ("date('2010-12-01 02:26:00', 'America/New_York')", r#""2010-11-30""#),
         ("date('2010-12-01', 'America/New_York')", r#""2010-12-01""#),
     ] {
-        for edition in [Edition::Sixth, Edition::NEWEST] {
+        for edition in [Edition::Previous, Edition::Current] {
             assert_eq!(computed(expression, VALUES, edition).as_deref(), Ok(expected), "{expression} in {edition:?}");
         }
     }
@@ -88,7 +88,7 @@ fn an_expression_without_an_exact_result_names_its_cause() {
     ] {
         let rest = format!("fields.x = {expression:?}\npartition_by = []\ninclude = ['x']");
         let flaw_in = |projector: Projector| projector.derive(0, b"k", VALUES.as_bytes()).flaw.expect(expression);
-        let why = created("rekeyed", &rest, Edition::NEWEST).map_or_else(|refusal| refusal, flaw_in);
+        let why = created("rekeyed", &rest, Edition::Current).map_or_else(|refusal| refusal, flaw_in);
         assert!(why.contains(says), "{expression}: {why}");
     }
 }
@@ -106,7 +106,7 @@ fn ambiguous_computed_fields_are_refused() {
         ("rekeyed", "fields.x = \"date(0, 'CET')\"\n[time_zones]\nCET = '0 5:1 4:2'", "offsets of CET"),
         ("rekeyed", "fields = { x = 'y + 1', y = 'x' }", "a value needs itself"),
     ] {
-        let why = created(kind, &format!("partition_by = 'a'\n{rest}"), Edition::NEWEST).err().expect(rest);
+        let why = created(kind, &format!("partition_by = 'a'\n{rest}"), Edition::Current).err().expect(rest);
         assert!(why.contains(says), "{rest}: {why}");
     }
 }
@@ -124,7 +124,7 @@ fn computed_fields_partition_order_and_fill_rows() {
     let documents = [(0, "a", r#"{"user":7,"total":"9.90"}"#), (0, "b", r#"{"user":7.0,"total":"120.00"}"#)];
     assert_eq!(values(&view, &documents), [r#"{"total":120}"#, r#"{"total":9.9}"#]);
     // A comparison must not skip a document by the field that the computed one hides.
-    let projector = Projector::compile(&view, Edition::NEWEST).expect("compiled");
+    let projector = Projector::compile(&view, Edition::Current).expect("compiled");
     assert!(projector.may_have_tag(0, documents[1].2.as_bytes(), |tag| tag == b"7"));
 
     let list = "for_each = 'l'\nwhere = 'item.n > 0'\nfields = { x = '1 / item.n', k = 'key' }\n\
@@ -162,8 +162,8 @@ fn a_calculation_in_an_aggregate_is_computed_or_reported() {
     ] {
         let rows = shown(&view(argument), &[(0, "k", document), (0, "empty", r#"{"a":1}"#)]);
         assert_eq!(rows, [format!(r#"{{1}} {{"a":"1","s":{sum}}}"#)], "{argument}");
-        let found = census(&view(argument), Edition::NEWEST, &[document]);
-        let findings = found.lacking.len() + view(argument).remarks(&[&found], Edition::NEWEST).len();
+        let found = census(&view(argument), Edition::Current, &[document]);
+        let findings = found.lacking.len() + view(argument).remarks(&[&found], Edition::Current).len();
         assert_eq!(findings > 0, is_reported, "{argument}");
     }
 }
@@ -172,10 +172,10 @@ fn a_calculation_in_an_aggregate_is_computed_or_reported() {
 fn a_view_follows_the_time_zone_in_its_definition() {
     let by_day = "partition_by = { day = \"date(doc.at, 'Europe/Berlin')\" }";
     let noon = [(0, "k", r#"{"at":"2026-03-01T12:00:00Z"}"#)];
-    let own = definition("rekeyed", by_day).with_time_zones(Edition::NEWEST).expect("a zone");
+    let own = definition("rekeyed", by_day).with_time_zones(Edition::Current).expect("a zone");
     assert!(shown(&own, &noon)[0].starts_with("{2026-03-01}"));
     assert_eq!(
-        Definition::parse(&own.to_json()).and_then(|read| read.with_time_zones(Edition::NEWEST)),
+        Definition::parse(&own.to_json()).and_then(|read| read.with_time_zones(Edition::Current)),
         Ok(own.clone())
     );
 
@@ -183,7 +183,7 @@ fn a_view_follows_the_time_zone_in_its_definition() {
     let other = format!("{by_day}\n[time_zones]\n'Europe/Berlin' = '0 1772366400:43200'");
     assert_eq!(own.difference(&definition("rekeyed", &other)), None);
     for rest in [other.replace("Berlin", "Bonn"), other] {
-        let copied = definition("rekeyed", &rest).with_time_zones(Edition::NEWEST).expect("a zone");
+        let copied = definition("rekeyed", &rest).with_time_zones(Edition::Current).expect("a zone");
         assert!(shown(&copied, &noon)[0].starts_with("{2026-03-02}"));
     }
 }
@@ -211,7 +211,7 @@ fn numbers_that_sort_as_texts_are_reported() {
         (&[r#"{"a":1,"b":"9"}"#, r#"{"a":1,"b":"10"}"#], 1),
         (&[r#"{"a":17850.0,"b":"9.90"}"#], 1),
     ] {
-        assert_eq!(census(&view, Edition::NEWEST, documents).remarks.len(), remarks, "{documents:?}");
+        assert_eq!(census(&view, Edition::Current, documents).remarks.len(), remarks, "{documents:?}");
     }
 }
 
@@ -276,7 +276,7 @@ fn revenue_by_day_equals_the_naive_model_after_each_change() {
              fields.fee = '1'\n[aggregates]\nrevenue = 'sum(amount)'\nbest = 'max(amount)'\n\
              net = 'sum(round(decimal(items.price) * items.n / 1.19, 2))'\nfees = 'sum(fee)'"
         );
-        created("aggregate", &rest, Edition::NEWEST).expect("compiled")
+        created("aggregate", &rest, Edition::Current).expect("compiled")
     });
     let items = prop::collection::vec((prop_oneof![any::<i64>(), 0..99_999_i64], -2..5_i8), 0..4);
     let order = (0..4_i64, 21..26_i64, items).prop_map(|(day, hour, items)| Order { hour: 24 * day + hour, items });
@@ -309,7 +309,7 @@ fn no_operator_or_function_panics_for_an_exact_number() {
         let operators =
             WORDS[7..17].iter().flat_map(|sign| [format!("{one} {sign} doc.f"), format!("doc.f {sign} {one}")]);
         for expression in calls.into_iter().chain(others).chain(operators) {
-            if let Ok(json) = computed(&expression, VALUES, Edition::NEWEST) {
+            if let Ok(json) = computed(&expression, VALUES, Edition::Current) {
                 assert!(serde_json::from_str::<serde_json::Value>(&json).is_ok(), "{expression}: {json}");
             }
         }

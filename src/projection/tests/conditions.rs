@@ -13,8 +13,8 @@ const DOCUMENT: &str = r#"{"status":"paid","amount":7,"owed":-7,"share":1.5,"lar
 fn compile(expression: &str) -> types::Result<Projector> {
     let source = json!({"table": "t", "partition_by": [], "where": expression});
     let definition = Definition::parse(&json!({"name": "v", "kind": "rekeyed", "sources": [source]}).to_string())?;
-    definition.check_expressions(Edition::NEWEST)?;
-    Projector::compile(&definition, Edition::NEWEST)
+    definition.check_expressions(Edition::Current)?;
+    Projector::compile(&definition, Edition::Current)
 }
 
 fn refusal(expression: &str) -> String {

@@ -11,7 +11,7 @@ use crate::{Definition, Effect, Projector, Recompute, hides};
 /// The effects of two changes of one source row: it is created, then moves to another tag.
 fn effects(text: &str) -> Vec<String> {
     let projector =
-        Projector::compile(&Definition::parse(text).expect("it is one"), Edition::Sixth).expect("it is one");
+        Projector::compile(&Definition::parse(text).expect("it is one"), Edition::Previous).expect("it is one");
     let one = order("7", 5, "1.5", "paid");
     let other = order("\"a/b\"", 6, "-2", "sent");
     let came = projector.effects(0, b"o/1", None, Some(one.as_bytes()));
@@ -59,7 +59,7 @@ fn rows() -> String {
     let mut out = String::new();
     for text in [REKEYED, INCLUDING, AGGREGATE, MERGED] {
         let definition = Definition::parse(text).expect("it is one");
-        let mut computed = Recompute::compile(&definition, Edition::Sixth).expect("it is one");
+        let mut computed = Recompute::compile(&definition, Edition::Previous).expect("it is one");
         let rows = [
             (0, &b"o/1"[..], order("42", 5, "12.50", "paid")),
             (0, b"o.2", order("\"42\"", 7, "1e-3", "sent")),

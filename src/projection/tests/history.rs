@@ -188,7 +188,7 @@ proptest! {
     ) {
         for text in [GROUPS, PARTS, SORTED] {
             let definition = Definition::parse(text).expect("it is one");
-            let projector = Projector::compile(&definition, Edition::NEWEST).expect("it is one");
+            let projector = Projector::compile(&definition, Edition::Current).expect("it is one");
             let (mut base, mut stored, mut view) = (Base::new(), BTreeMap::new(), Stored::default());
             let mut gathered = Vec::new();
             for (source, key, (order, value), after) in &history {
@@ -217,7 +217,7 @@ proptest! {
                 }
             }
             // The hidden rows must match too, byte for byte, in whatever order the sources are read.
-            let mut computed = Recompute::compile(&definition, Edition::NEWEST).expect("it is one");
+            let mut computed = Recompute::compile(&definition, Edition::Current).expect("it is one");
             for ((source, key), value) in stored.iter().rev() {
                 computed.add(*source, key, value.as_bytes()).expect("memory");
             }
@@ -236,7 +236,7 @@ proptest! {
 #[test]
 fn damaged_rows_are_skipped_when_an_aggregate_row_is_computed() {
     let definition = Definition::parse(GROUPS).expect("it is one");
-    let projector = Projector::compile(&definition, Edition::NEWEST).expect("it is one");
+    let projector = Projector::compile(&definition, Edition::Current).expect("it is one");
     let mut view = Stored::default();
     let put = |view: &mut Stored, key: &[u8], n: i64| {
         let value = format!(r#"{{"user":1,"n":{n},"marks":[]}}"#);
@@ -262,7 +262,7 @@ fn damaged_rows_are_skipped_when_an_aggregate_row_is_computed() {
 #[test]
 fn deleting_an_absent_view_row_still_writes_a_deletion() {
     let definition = Definition::parse(PARTS).expect("it is one");
-    let projector = Projector::compile(&definition, Edition::NEWEST).expect("it is one");
+    let projector = Projector::compile(&definition, Edition::Current).expect("it is one");
     let effects = projector.effects(0, b"a", Some(br#"{"user":1}"#), None).effects;
     let changed = crate::apply(&effects, &Stored::default()).expect("memory");
     let keys: Vec<(&[u8], bool)> = changed.iter().map(|(key, value)| (&key[..], value.is_some())).collect();

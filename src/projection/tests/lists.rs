@@ -28,7 +28,7 @@ pub fn definition(kind: &str, rest: &str) -> Definition {
 
 /// The visible rows of a view, each as `KEY VALUE`.
 pub fn shown(definition: &Definition, documents: &[(usize, &str, &str)]) -> Vec<String> {
-    let mut computed = Recompute::compile(definition, Edition::NEWEST).expect("compiled");
+    let mut computed = Recompute::compile(definition, Edition::Current).expect("compiled");
     for (source, key, value) in documents {
         computed.add(*source, key.as_bytes(), value.as_bytes()).expect("memory");
     }
@@ -37,7 +37,7 @@ pub fn shown(definition: &Definition, documents: &[(usize, &str, &str)]) -> Vec<
 
 /// The tag of a document, or why it is bad.
 fn tag(rest: &str, key: &[u8], value: &str) -> Result<Option<String>, String> {
-    let projector = Projector::compile(&definition("rekeyed", rest), Edition::NEWEST).expect("compiled");
+    let projector = Projector::compile(&definition("rekeyed", rest), Edition::Current).expect("compiled");
     Ok(projector.tag_of(0, key, value.as_bytes())?.map(|tag| String::from_utf8_lossy(&tag).into_owned()))
 }
 
@@ -161,7 +161,7 @@ fn change() -> impl Strategy<Value = Change> {
 
 /// Follows the changes in batches. Returns the visible rows, and checks that all rows equal a recomputation.
 fn follow(definition: &Definition, history: &[(Change, bool)]) -> Rows {
-    let projector = Projector::compile(definition, Edition::NEWEST).expect("compiled");
+    let projector = Projector::compile(definition, Edition::Current).expect("compiled");
     let mut stored = BTreeMap::new();
     let mut view = Stored::default();
     let mut gathered = Vec::new();
@@ -179,8 +179,8 @@ fn follow(definition: &Definition, history: &[(Change, bool)]) -> Rows {
         }
     }
     view.take_in(&gathered);
-    let mut computed = Recompute::compile(definition, Edition::NEWEST).expect("compiled");
-    let mut preview = Preview::compile(definition, Edition::NEWEST).expect("compiled");
+    let mut computed = Recompute::compile(definition, Edition::Current).expect("compiled");
+    let mut preview = Preview::compile(definition, Edition::Current).expect("compiled");
     for ((source, key), value) in stored.iter().rev() {
         let Some(value) = value else { continue };
         computed.add(*source, key.as_bytes(), value.as_bytes()).expect("memory");
@@ -339,7 +339,7 @@ fn errors_for_invalid_lists_and_partitions_name_the_cause() {
         ("aggregate", format!("partition_by = ['user.id', 'shop.id']\n{count}").as_str(), "two values"),
         ("aggregate", format!("partition_by = ['a', {{ day = 'key' }}]\n{count}").as_str(), "another name"),
     ] {
-        let checked = Definition::parse(&text(kind, rest)).and_then(|read| read.check_expressions(Edition::NEWEST));
+        let checked = Definition::parse(&text(kind, rest)).and_then(|read| read.check_expressions(Edition::Current));
         let error = checked.expect_err(rest);
         assert!(error.message.contains(says), "{rest}: {error}");
     }
@@ -375,7 +375,7 @@ fn a_tag_has_all_digits_of_its_number() {
 #[test]
 fn a_name_with_a_dot_is_never_suggested() {
     let totals = definition("aggregate", "partition_by = 'u'\n[aggregates]\ntotal = 'sum(a.b)'");
-    let mut preview = Preview::compile(&totals, Edition::NEWEST).expect("compiled");
+    let mut preview = Preview::compile(&totals, Edition::Current).expect("compiled");
     preview.add(0, b"o", br#"{"u":1,"a.b":3}"#);
     assert_eq!(totals.lacking(&[&preview.censuses()[0]]), Ok(vec![(0, "a.b".to_owned(), None)]));
 }
@@ -383,7 +383,7 @@ fn a_name_with_a_dot_is_never_suggested() {
 #[test]
 fn misspelt_fields_of_elements_are_reported() {
     let misspelt = definition("rekeyed", "for_each = 'items'\npartition_by = ['items.shop', 'items.merchnat']");
-    let mut preview = Preview::compile(&misspelt, Edition::NEWEST).expect("compiled");
+    let mut preview = Preview::compile(&misspelt, Edition::Current).expect("compiled");
     preview.add(0, b"o", br#"{"items":[{"merchant":1},{"shop":2}]}"#);
     let expected = (0, "items.merchnat".to_owned(), Some("items.merchant".to_owned()));
     assert_eq!(misspelt.lacking(&[&preview.censuses()[0]]), Ok(vec![expected]));

@@ -34,7 +34,7 @@ proptest! {
         (kind, rest) in prop::sample::select(KINDS.to_vec()),
         changes in prop::collection::vec((0..6_u8, prop::option::weighted(0.8, 0..DOCUMENTS.len())), 1..30),
     ) {
-        let projector = Projector::compile(&definition(kind, &format!("{SOURCE}\n{rest}")), Edition::NEWEST).unwrap();
+        let projector = Projector::compile(&definition(kind, &format!("{SOURCE}\n{rest}")), Edition::Current).unwrap();
         let row_key = projector.omissions_key().unwrap();
         let mut table = BTreeMap::new();
         let mut view = Stored::default();
@@ -75,7 +75,7 @@ proptest! {
 fn a_view_that_stops_at_bad_documents_stops_at_an_unusable_value() {
     let mut stopping = definition("rekeyed", SOURCE);
     stopping.on_bad_document = crate::BadDocuments::Stop;
-    let projector = Projector::compile(&stopping, Edition::NEWEST).unwrap();
+    let projector = Projector::compile(&stopping, Edition::Current).unwrap();
     for (document, is_bad, has_flaw) in DOCUMENTS {
         let bad = projector.effects(0, b"k", None, Some(document.as_bytes())).bad;
         assert_eq!(bad.is_some(), is_bad + has_flaw > 0, "{document}");
@@ -86,8 +86,8 @@ fn a_view_that_stops_at_bad_documents_stops_at_an_unusable_value() {
 fn a_sample_warns_of_the_order_service_s_other_rows() {
     let remarks = |rest: &str| {
         let view = definition("aggregate", &format!("partition_by = []\n{rest}\n[aggregates]\nn = 'count'"));
-        let projector = Projector::compile(&view, Edition::NEWEST).unwrap();
-        let mut surveyor = crate::Surveyor::compile(&view, 0, projector, Edition::NEWEST).unwrap();
+        let projector = Projector::compile(&view, Edition::Current).unwrap();
+        let mut surveyor = crate::Surveyor::compile(&view, 0, projector, Edition::Current).unwrap();
         surveyor.add(b"{o-1}/taken", b"{}");
         Vec::from_iter(surveyor.census().remarks).join("\n")
     };
@@ -98,13 +98,13 @@ fn a_sample_warns_of_the_order_service_s_other_rows() {
 /// The remarks on these documents, and the suggestions for the fields that they lack.
 fn surveyed(kind: &str, source: &str, documents: &[&str]) -> (Vec<String>, Vec<Option<String>>) {
     let definition = definition(kind, source);
-    let projector = Projector::compile(&definition, Edition::NEWEST).unwrap();
-    let mut surveyor = Surveyor::compile(&definition, 0, projector, Edition::NEWEST).unwrap();
+    let projector = Projector::compile(&definition, Edition::Current).unwrap();
+    let mut surveyor = Surveyor::compile(&definition, 0, projector, Edition::Current).unwrap();
     documents.iter().for_each(|document| surveyor.add(b"k", document.as_bytes()));
 
     let census = surveyor.census();
     let meant = definition.lacking(&[&census]).unwrap().into_iter().map(|(_, _, meant)| meant);
-    (definition.remarks(&[&census], Edition::NEWEST), meant.collect())
+    (definition.remarks(&[&census], Edition::Current), meant.collect())
 }
 
 #[test]

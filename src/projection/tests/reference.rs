@@ -113,9 +113,9 @@ fn check_fields<T: DeserializeOwned + Debug + PartialEq>(heading: &str, minimal:
 
 /// Checks a definition as a node does, and computes its rows from these documents of its first table.
 fn compute(definition: &str, documents: BTreeMap<Bytes, Bytes>) -> Result<Vec<(Bytes, Bytes)>> {
-    let definition: Definition = Definition::parse(definition)?.for_edition(Edition::NEWEST)?;
-    definition.check_expressions(Edition::NEWEST)?;
-    MemoryView::compute(&definition, Edition::NEWEST, vec![documents])?.rows()
+    let definition: Definition = Definition::parse(definition)?.for_edition(Edition::Current)?;
+    definition.check_expressions(Edition::Current)?;
+    MemoryView::compute(&definition, Edition::Current, vec![documents])?.rows()
 }
 
 /// The documents in a section's block of JSON, by key.

@@ -8,7 +8,7 @@ use trivet_base::types::{Edition, Lookup};
 
 use crate::{Definition, KeyFormat, MemoryView};
 
-const EDITIONS: [Edition; 2] = [Edition::Sixth, Edition::Seventh];
+const EDITIONS: [Edition; 2] = [Edition::Previous, Edition::Current];
 const SALE: &str = r#"{"total":100,"refunded":80,"coupon":null,"zip":"10115","price":"19.90","id":42.0,"status":"paid",
     "at":"2026-04-02 00:00:00","seconds":1774996215}"#;
 

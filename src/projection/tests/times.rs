@@ -101,10 +101,10 @@ fn tag(expression: &str, edition: Edition, at: &str) -> Result<String, String> {
 fn rows_sort_by_time_and_then_by_the_next_field_and_keep_their_spelling() {
     for groups in [TIMES, DURATIONS, ZONED_CLOCKS] {
         let times = groups.concat();
-        assert_eq!(look_up("['at', 'n']", Edition::NEWEST, &times, &all()), times);
+        assert_eq!(look_up("['at', 'n']", Edition::Current, &times, &all()), times);
 
         let reversed: Vec<&str> = times.iter().rev().copied().collect();
-        assert_eq!(look_up("['-at', '-n']", Edition::NEWEST, &times, &all()), reversed);
+        assert_eq!(look_up("['-at', '-n']", Edition::Current, &times, &all()), reversed);
     }
 }
 
@@ -120,7 +120,7 @@ fn a_bound_or_a_value_selects_by_time_in_any_spelling() {
                 (all().at_most("at", bound), &TIMES[..=place]),
                 (all().below("at", bound), &TIMES[..place]),
             ] {
-                let mut found = look_up(order_by, Edition::NEWEST, &times, &lookup);
+                let mut found = look_up(order_by, Edition::Current, &times, &lookup);
                 if order_by.contains('-') {
                     found.reverse();
                 }
@@ -141,7 +141,7 @@ fn a_prefix_of_a_time_is_a_bound() {
         ("2030-01-01 12:00", "2030-01-01 12:01"),
     ] {
         let lookup = all().at_least("at", from).below("at", until);
-        assert_eq!(look_up("['at']", Edition::NEWEST, &times, &lookup), times[1..3], "{from}");
+        assert_eq!(look_up("['at']", Edition::Current, &times, &lookup), times[1..3], "{from}");
     }
 }
 
@@ -156,7 +156,7 @@ fn texts_that_only_resemble_times_sort_as_they_are() {
 fn the_least_and_the_greatest_time_are_shown_as_written() {
     let totals = definition("aggregate", "partition_by = 'u'\n[aggregates]\nfirst = 'min(at)'\nlast = 'max(at)'");
     let times = ["2030-01-01T12:00:00.1Z", "2030-01-01T13:00:00+01:00", "2030-01-01T12:00:00.120Z"];
-    let rows = view_of(&totals, Edition::NEWEST, &times).rows().expect("memory");
+    let rows = view_of(&totals, Edition::Current, &times).rows().expect("memory");
 
     let row: Value = serde_json::from_slice(&rows[&b"{7}"[..]]).expect("JSON");
     assert_eq!(row, json!({"u": "7", "first": times[1], "last": times[2]}));
@@ -183,19 +183,19 @@ fn expressions_read_the_times_of_databases() {
         ("doc.at <= '2030-01-01T00:00:00.0Z'", "2030-01-01T00:00:00Z", "true"),
         ("doc.at < '2030-01-01'", "2030-01-01T01:00:00+02:00", "true"),
     ] {
-        assert_eq!(tag(expression, Edition::NEWEST, at).as_deref(), Ok(expected), "{expression} of {at}");
+        assert_eq!(tag(expression, Edition::Current, at).as_deref(), Ok(expected), "{expression} of {at}");
     }
 
     for at in ["2026-02-30T10:00:00", "2026-03-01T10:00:00Z#1", "0044-03-15 BC", "10:00:00"] {
-        assert!(tag("date(doc.at)", Edition::NEWEST, at).is_err_and(|why| why.contains("calls date")), "{at}");
-        for edition in [Edition::Sixth, Edition::NEWEST] {
+        assert!(tag("date(doc.at)", Edition::Current, at).is_err_and(|why| why.contains("calls date")), "{at}");
+        for edition in [Edition::Previous, Edition::Current] {
             let why = tag("int(timestamp(doc.at))", edition, at).expect_err(at);
             assert!(why.contains("calls timestamp"), "{at}: {why}");
         }
     }
 
     let literal = definition("rekeyed", "partition_by = 'u'\nwhere = \"timestamp(doc.at) > timestamp('2026-01-01')\"");
-    assert!(literal.check_expressions(Edition::NEWEST).is_ok());
+    assert!(literal.check_expressions(Edition::Current).is_ok());
 }
 
 /// An instant near the turn of a year, at any offset.
@@ -218,6 +218,6 @@ proptest! {
 
     #[test]
     fn any_text_is_decoded_as_written(text in "[-+]?([0-9]{2,8}-[01][0-9]-[0-3][0-9][T ]?)?[0-9:]{0,8}[-+.:0-9Zü;,% ]{0,8}( BC)?") {
-        prop_assert_eq!(look_up("['n', '-at']", Edition::NEWEST, &[&text], &all()), [text]);
+        prop_assert_eq!(look_up("['n', '-at']", Edition::Current, &[&text], &all()), [text]);
     }
 }

@@ -8,7 +8,7 @@ use crate::{Definition, Projector, RowChange, coalesce};
 /// The tag and the kind of each effect of a change.
 fn effects(definition: &str, before: &str, after: &str) -> Vec<String> {
     let definition = Definition::parse(definition).expect("a definition");
-    let projector = Projector::compile(&definition, Edition::NEWEST).expect("a definition");
+    let projector = Projector::compile(&definition, Edition::Current).expect("a definition");
     let projected = projector.effects(0, b"o", Some(before.as_bytes()), Some(after.as_bytes()));
     assert_eq!(projected.bad, None);
     let described = coalesce(projected.effects).into_iter().map(|effect| {

@@ -77,7 +77,7 @@ proptest! {
         ),
     ) {
         let definition = Definition::parse(STATS).expect("a definition");
-        let projector = Projector::compile(&definition, Edition::NEWEST).expect("a definition");
+        let projector = Projector::compile(&definition, Edition::Current).expect("a definition");
         let storage = Memory::new().expect("a temporary directory");
         let (start, end) = layout(TABLE).table_range();
         let mut state = State::fresh(TABLE, start, end, Epoch(1));

@@ -47,7 +47,7 @@ impl View {
             machine,
             engine,
             index: 0,
-            projector: Projector::compile(&definition, Edition::NEWEST).expect("a definition"),
+            projector: Projector::compile(&definition, Edition::Current).expect("a definition"),
         }
     }
 
@@ -144,7 +144,7 @@ fn each_view_update_is_applied_once_and_in_order() {
     let third = view.update((8, 9), &[("a", Some(r#"{"u":1,"a":2}"#), None), ("c", None, Some(r#"{"u":1,"a":7}"#))]);
     assert_eq!(applied(view.apply(vec![third])), [true]);
     assert_eq!(view.shown()[0].1, r#"{"u":"1","n":1,"sum":7,"least":7,"most":7}"#);
-    let mut computed = Recompute::compile(&Definition::parse(STATS).expect("one"), Edition::NEWEST).expect("one");
+    let mut computed = Recompute::compile(&Definition::parse(STATS).expect("one"), Edition::Current).expect("one");
     computed.add(0, b"b", br#"{"u":2,"a":4.5}"#).expect("memory");
     computed.add(0, b"c", br#"{"u":1,"a":7}"#).expect("memory");
     let text = |bytes: &Bytes| String::from_utf8_lossy(bytes).into_owned();

@@ -308,7 +308,7 @@ mod tests {
 
     #[test]
     fn a_view_update_reads_the_storage_once_for_a_small_group() {
-        let projector = Projector::compile(&definition(), Edition::NEWEST).expect("a definition");
+        let projector = Projector::compile(&definition(), Edition::Current).expect("a definition");
         let storage = Counting::new();
         let reads: Vec<usize> = (1..=30_u8)
             .map(|number| {
@@ -323,7 +323,7 @@ mod tests {
 
     #[test]
     fn a_cached_group_reads_the_storage_only_when_it_has_lost_its_outermost_members() {
-        let projector = Projector::compile(&definition(), Edition::NEWEST).expect("a definition");
+        let projector = Projector::compile(&definition(), Edition::Current).expect("a definition");
         let storage = Counting::new();
         let groups = Groups::default();
         let mut at = 0;
@@ -348,7 +348,7 @@ mod tests {
         fn small_and_large_groups_match_a_full_recomputation(
             changes in prop::collection::vec((0..40_u8, prop::option::weighted(0.8, (0..2_u8, 0..9_u8)), 0..6_u8), 1..120),
         ) {
-            let projector = Projector::compile(&definition(), Edition::NEWEST).expect("a definition");
+            let projector = Projector::compile(&definition(), Edition::Current).expect("a definition");
             let storage = Counting::new();
             let mut scratch = Scratch::new(&storage);
             let (mut source, mut effects, mut unstored) = (BTreeMap::new(), Vec::new(), Vec::new());
@@ -368,7 +368,7 @@ mod tests {
                     scratch = Scratch::new(&storage);
                 }
             }
-            let mut computed = Recompute::compile(&definition(), Edition::NEWEST).expect("a definition");
+            let mut computed = Recompute::compile(&definition(), Edition::Current).expect("a definition");
             for (key, value) in source.iter().filter_map(|(key, value)| Some((*key, value.as_ref()?))) {
                 computed.add(0, &[key], value).expect("memory");
             }

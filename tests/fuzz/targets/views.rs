@@ -46,7 +46,7 @@ fn check(data: &[u8]) {
     assert_eq!(Definition::parse(&kept).as_ref(), Ok(&definition), "{kept}");
     assert!(!definition.source_tables().is_empty());
     let documents: Vec<&[u8]> = documents.lines().take(DOCUMENTS_MAX).map(str::as_bytes).collect();
-    for edition in [Edition::Sixth, Edition::NEWEST] {
+    for edition in [Edition::Previous, Edition::Current] {
         // An expression can name an unknown time zone.
         let projector = match Projector::compile(&definition, edition) {
             Ok(projector) => projector,

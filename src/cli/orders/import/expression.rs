@@ -38,8 +38,8 @@ impl Expression {
             json!({"table": "t", "partition_by": [], "fields": {RESULT_FIELD: text}, "include": [RESULT_FIELD]});
         let view = json!({"name": "v", "kind": "rekeyed", "on_bad_document": "stop", "sources": [source]});
         let projector = Definition::parse(&view.to_string()).and_then(|definition| {
-            definition.check_expressions(Edition::NEWEST)?;
-            Projector::compile(&definition.with_time_zones(Edition::NEWEST)?, Edition::NEWEST)
+            definition.check_expressions(Edition::Current)?;
+            Projector::compile(&definition.with_time_zones(Edition::Current)?, Edition::Current)
         });
         let projector = projector.map_err(|error| error.message)?;
 

@@ -14,7 +14,7 @@ use super::target;
 pub fn of_view(directory: &Directory, table: &TableDescriptor) -> Option<ViewRebuild> {
     let view = table.view.as_ref()?;
     let name = &table.name;
-    let target = target(directory).unwrap_or(Edition::Sixth);
+    let target = target(directory).unwrap_or(Edition::Previous);
     if view.edition >= target || (view.replaces.is_some() && !view.edition.is_retired()) {
         let Some(Migration::Done(changed)) = &view.migration else { return None };
         return Some(ViewRebuild::done(describe(name, changed), changed.total()));

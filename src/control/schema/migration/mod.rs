@@ -65,7 +65,7 @@ pub async fn run(writer: Arc<CatalogWriter>, started: Instant) {
 /// The edition that the views of this cluster must have at least. `None` while the cluster is about to raise its level.
 fn target(directory: &Directory) -> Option<Edition> {
     let level = directory.level().level;
-    let edition = if directory.passive_mirror().is_some() { Edition::Sixth } else { Edition::of_level(level) };
+    let edition = if directory.passive_mirror().is_some() { Edition::Previous } else { Edition::of_level(level) };
     (level >= Level::PREVIOUS).then_some(edition)
 }
 

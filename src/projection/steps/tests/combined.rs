@@ -26,7 +26,7 @@ fn omissions(view: &MemoryView) -> Omissions {
 fn sample(definition: &str, tables: &[Table]) -> (Vec<(Bytes, Bytes)>, Vec<String>) {
     let definition = Definition::parse(definition).unwrap();
     let limits = SampleLimits { source_rows: 10_000, joined_rows: 10_000, bytes: 1 << 24 };
-    let mut sample = ViewSample::compile(&definition, Edition::NEWEST, limits).unwrap();
+    let mut sample = ViewSample::compile(&definition, Edition::Current, limits).unwrap();
     while let Some(read) = sample.next_read() {
         let place = definition.source_tables().iter().position(|name| *name == read.table).unwrap();
         for (key, value) in
@@ -45,7 +45,7 @@ fn sample(definition: &str, tables: &[Table]) -> (Vec<(Bytes, Bytes)>, Vec<Strin
     let censuses = sample.censuses();
     let lacking =
         sample.lacking(&Vec::from_iter(&censuses)).unwrap().into_iter().map(|(_, field, _)| format!("lacks {field}"));
-    let remarks = definition.remarks(&Vec::from_iter(&censuses), Edition::NEWEST);
+    let remarks = definition.remarks(&Vec::from_iter(&censuses), Edition::Current);
     let bad = censuses.iter().flat_map(|census| census.unfit.keys().cloned());
     (sample.rows(), sample.warnings().into_iter().chain(remarks).chain(lacking).chain(bad).collect())
 }
@@ -229,7 +229,7 @@ fn an_aggregate_that_cannot_be_computed_is_refused() {
         ("1", "is not an aggregate function"),
     ] {
         let parsed = Definition::parse(&definition("aggregate", &format!("aggregates.x = '{aggregate}'"), ""));
-        let message = parsed.and_then(|it| it.check_expressions(Edition::NEWEST)).expect_err(aggregate).message;
+        let message = parsed.and_then(|it| it.check_expressions(Edition::Current)).expect_err(aggregate).message;
         assert!(message.contains(says), "{aggregate}: {message}");
     }
 }

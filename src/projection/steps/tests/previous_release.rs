@@ -99,7 +99,7 @@ fn object(fields: &[(&str, &str)]) -> String {
 }
 
 fn definition(text: &str) -> Definition {
-    let stored = Definition::parse(text).and_then(|parsed| parsed.for_edition(Edition::Sixth));
+    let stored = Definition::parse(text).and_then(|parsed| parsed.for_edition(Edition::Previous));
     stored.unwrap_or_else(|error| panic!("{text}: {error}"))
 }
 
@@ -112,7 +112,7 @@ fn effects_of(expression: &str, documents: &[String]) -> Vec<Bytes> {
         json!({"table": "t", "partition_by": [], "fields": {"x": expression}, "include": ["x"]}),
     ] {
         let view = definition(&json!({"name": "v", "kind": "rekeyed", "sources": [source]}).to_string());
-        let projector = Projector::compile(&view, Edition::Sixth).expect(expression);
+        let projector = Projector::compile(&view, Edition::Previous).expect(expression);
         for (number, document) in documents.iter().enumerate() {
             let projected = projector.effects(0, &number.to_be_bytes(), None, Some(document.as_bytes()));
             all.extend(projected.effects.iter().map(Effect::encode));
@@ -157,11 +157,11 @@ fn digests_of_views() -> Vec<String> {
     let of_view = |text: &str| {
         let definition = definition(text);
         let sources = definition.source_tables().into_iter().map(|name| tables[name].clone()).collect();
-        let view = MemoryView::compute(&definition, Edition::Sixth, sources).expect(text);
+        let view = MemoryView::compute(&definition, Edition::Previous, sources).expect(text);
         let shown = view.rows().expect(text);
         assert!(!shown.is_empty(), "{text}");
 
-        let format = KeyFormat::of(&definition).in_edition(Edition::Sixth);
+        let format = KeyFormat::of(&definition).in_edition(Edition::Previous);
         let lookups = ["42", "42.0", "2026-03-02", "2026-03-02 00:00:00"]
             .into_iter()
             .flat_map(|text| [Lookup::of([text]), Lookup::of(["42"]).at_most("a", text)]);
