@@ -49,6 +49,7 @@ pub struct DeclaredTable {
     pub locality: LocalityChange,
 }
 
+#[derive(Clone)]
 pub struct DeclaredView {
     pub definition: Definition,
     pub replication: u32,

@@ -5,7 +5,7 @@
 //! `rehearsal` check them, and `steps` sends them. Each is an ordinary request with the condition that its objects are
 //! still as the plan saw them. If no step is left, `pending` checks that the views serve. `export` writes a file.
 //! `link_effects` finds what a changed link does to its readers, `waiting` serves `--wait`, and `view_files` reads and
-//! writes the views of a derived file.
+//! writes the views of a derived file. `order_views` protects the views of the order service.
 
 mod exact;
 mod export;
@@ -13,6 +13,7 @@ mod file;
 mod link_effects;
 mod links;
 mod locality;
+mod order_views;
 mod pending;
 mod plan;
 mod rehearsal;

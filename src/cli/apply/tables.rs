@@ -12,6 +12,7 @@ use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{self, CatalogObject, ExpectedObject, ObjectKind};
 
 use super::file::{DeclaredTable, DeclaredView, Name, history_ms};
+use super::order_views;
 use super::plan::ApplyPlan;
 use crate::common::exit::Ended;
 use crate::common::{text, time};
@@ -77,8 +78,9 @@ pub async fn warn_of_zones(plan: &mut ApplyPlan<'_>, admin: &Admin) -> Ended<()>
 
 /// Creates, alters and replaces views.
 pub async fn views(plan: &mut ApplyPlan<'_>, client: &Client) -> Ended<()> {
-    for (place, view) in &plan.file.views {
+    for (place, declared) in &plan.file.views {
         let name = place.get_ref();
+        let Some(view) = &order_views::view_to_reach(plan, place, declared) else { continue };
         let desired = view_definition(&view.definition.to_json(), view.replication, view.history_ms);
         let Some(mut old) = plan.read::<Value>(ObjectKind::View, name)? else {
             create_view(plan, place, view, &desired, false);
@@ -126,9 +128,12 @@ pub async fn views(plan: &mut ApplyPlan<'_>, client: &Client) -> Ended<()> {
     Ok(())
 }
 
-/// Drops the views that the file omits.
+/// Drops the views that the file omits, apart from those of the order service.
 pub fn prune_views(plan: &mut ApplyPlan<'_>) {
-    for name in plan.pruned(ObjectKind::View, &plan.file.views) {
+    let mut omitted = plan.pruned(ObjectKind::View, &plan.file.views);
+    omitted.retain(|name| !order_views::belongs_to_orders(plan, name));
+
+    for name in omitted {
         abort_replacement(plan, &name);
         let expected = vec![plan.change(ObjectKind::View, &name, None)];
         plan.add(expected, Request::DropTable(v1::DropTableRequest { name, ..Default::default() }))

@@ -54,15 +54,22 @@ pub(super) fn difference(needed: &str, definition: &str, sources: &[String]) -> 
     None
 }
 
+/// Whether the canonical `definition` has no [`difference`] from the `needed` one, if its tables keep their names.
+pub(super) fn fits(needed: &str, definition: &str) -> bool {
+    let found = serde_json::from_str::<Value>(definition).unwrap_or_default();
+    let sources = found["sources"].as_array().into_iter().flatten();
+    let tables: Vec<String> = sources.filter_map(|source| source["table"].as_str().map(str::to_owned)).collect();
+    difference(needed, definition, &tables).is_none()
+}
+
 /// The canonical `definition` with the aggregates of the `needed` one that it lacks. `None` if it lacks none, or if it
 /// differs in more than that.
 pub(super) fn completed(needed: &str, definition: &str) -> Option<String> {
-    let mut found: Value = serde_json::from_str(definition).ok()?;
-    let tables = found["sources"].as_array()?.iter().filter_map(|source| source["table"].as_str());
-    if difference(needed, definition, &Vec::from_iter(tables.map(str::to_owned))).is_some() {
+    if !fits(needed, definition) {
         return None;
     }
 
+    let mut found: Value = serde_json::from_str(definition).ok()?;
     let aggregates = found.get_mut("aggregates")?.as_object_mut()?;
     let present = aggregates.len();
     for (name, function) in parse(needed)["aggregates"].as_object()? {

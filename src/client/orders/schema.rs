@@ -172,13 +172,23 @@ pub fn is_view(name: &str) -> bool {
     all_views().any(|(view, _)| view == name)
 }
 
+/// Whether orders read the view with this canonical definition: it has one of their names, and the rows that they need.
+#[doc(hidden)]
+pub fn is_view_of_orders(definition: &str) -> bool {
+    needed_for(definition).is_some_and(|needed| definitions::fits(needed, definition))
+}
+
 /// Today's form of a view that the [`set_up`] of an older release has created, with the additions of its users. `None`
 /// for any other canonical definition.
 #[doc(hidden)]
 pub fn completed_view(definition: &str) -> Option<String> {
+    definitions::completed(needed_for(definition)?, definition)
+}
+
+/// The definition that orders need under the name of this canonical one.
+fn needed_for(definition: &str) -> Option<&'static str> {
     let found: serde_json::Value = serde_json::from_str(definition).ok()?;
-    let (_, needed) = all_views().find(|(name, _)| found["name"] == *name)?;
-    definitions::completed(needed, definition)
+    all_views().find(|(name, _)| found["name"] == *name).map(|(_, needed)| needed)
 }
 
 fn all_views() -> impl Iterator<Item = (&'static str, &'static str)> {

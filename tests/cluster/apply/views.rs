@@ -69,3 +69,33 @@ async fn a_check_fails_until_the_definitions_of_the_file_serve() {
     serves(&cluster, &strict).await;
     assert_eq!(run(&cluster, "scan v --tag x --count").ok().trim(), "2");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_file_leaves_the_views_of_orders_to_the_order_service() {
+    let cluster = Cluster::of(1).await;
+    run(&cluster, "order setup --shards 1").ok();
+    let exported = run(&cluster, "apply --export").ok();
+    serves(&cluster, &exported).await;
+
+    // The totals had no credit notes in the files that 0.4.0 exported.
+    let credit = r#", trivet_credit = "sum(trivet_credit)""#;
+    assert!(exported.contains(credit), "{exported}");
+    let earlier = exported.replace(credit, "");
+    apply(&cluster, &earlier, "--check --prune").ok();
+
+    let extended = earlier.replace(r#"orders = "count""#, r#"orders = "count", largest = "max(amount)""#);
+    apply(&cluster, &extended, "").ok();
+    serves(&cluster, &extended).await;
+    let now = run(&cluster, "apply --export").ok();
+    assert!(now.contains("largest") && now.contains(credit), "{now}");
+
+    assert_ends(&apply(&cluster, &view("orders_by_user", "orders", "status"), "--yes"), 1, "orders read the view");
+    apply(&cluster, &view("by_status", "orders", "status"), "").ok();
+    assert_ends(&apply(&cluster, "", "--prune --yes"), 0, "drop view by_status");
+    assert_eq!(run(&cluster, "apply --export").ok(), now);
+
+    let fresh = Cluster::of(1).await;
+    apply(&fresh, &earlier, "").ok();
+    assert!(run(&fresh, "apply --export").ok().contains(credit));
+}
