@@ -398,7 +398,7 @@ groups:
           severity: warning
         annotations:
           summary: "There are three or more zones, but the loss of one would stop a shard."
-          remedy: "Wait while the cluster moves votes and replicas; the catalog needs feature level 4 for that. If the problem stays, run `trivet cluster resume`, add nodes to the other zones, or give the table three replicas."
+          remedy: "Wait while the cluster moves votes and replicas. If the problem stays, run `trivet cluster resume`, add nodes to the other zones, or give the table three replicas."
 
       - alert: TrivetReplicaLags
         expr: max by (job, code) (trivet_problems{code="REPLICA_LAGS"}) > 0

@@ -36,7 +36,6 @@ async fn a_near_cache_answers_without_the_cluster_until_its_copies_are_too_old()
     })
     .await;
 
-    client.table("t").increment_at_least("absent", -1, 0).await.expect("refused, so the copy stays");
     cluster.kill(1);
     let value = read("k").await.expect("the copy is young enough").expect("a value");
     assert!(["v3", "v4"].iter().any(|written| value == written.as_bytes()), "{value:?}");

@@ -116,7 +116,8 @@ impl ByHand {
     /// Writes a cut that was requested this many milliseconds ago.
     pub async fn write_cut(&mut self, lag_ms: u64) -> Timestamp {
         self.cut.requested_ms = now_ms() - lag_ms;
-        self.cut.local = self.client.beyond_cut().snapshot(&[]).await.expect("a snapshot");
+        let snapshot = self.client.beyond_cut().snapshot(&[]).await.expect("a snapshot");
+        self.cut.local = MirrorCut::mark(snapshot, Timestamp::ZERO);
         self.cut.source = self.cut.local;
         let json = serde_json::to_vec(&self.cut).expect("JSON");
         self.client.table(LINKS_TABLE).put(self.row.cut_key(), json).await.expect("written");
