@@ -16,6 +16,8 @@ use crate::common::wait::{WaitArgs, describe_wait};
 
 /// Poll interval of `cluster status --wait` and `cluster balance --wait`.
 const POLL_EVERY: Duration = Duration::from_millis(200);
+/// How long a node that has just restarted may need to store its new version in the catalog.
+const ANNOUNCED_WITHIN: Duration = Duration::from_secs(5);
 
 /// Shows health and capacity, changes settings, pauses balancing, and finishes an upgrade.
 #[derive(Clone, Debug, Subcommand)]
@@ -99,15 +101,19 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
 
 async fn upgrade(dry_run: bool, global: &Global) -> Ended {
     let admin = global.connect().await?.admin();
-    let nodes = admin.status().await?.nodes;
+    let outdated_running = |status: &ClusterStatus| outdated_nodes(status.nodes.iter().filter(|node| node.alive));
+    let is_settled =
+        |status: &Result<ClusterStatus, Error>| !status.as_ref().is_ok_and(|it| outdated_running(it).is_some());
+    let status =
+        Attempts::within(&Clock::system(), ANNOUNCED_WITHIN, POLL_EVERY).poll(|| admin.status(), is_settled).await?;
 
     // A leader of the previous release would take its own level for the newest, and report success.
-    if let Some(running) = outdated_nodes(nodes.iter().filter(|node| node.alive)) {
+    if let Some(running) = outdated_running(&status) {
         return Err(Stop::error(running));
     }
 
     let report = admin.upgrade(dry_run).await?;
-    if let Some(stopped) = outdated_nodes(nodes.iter()) {
+    if let Some(stopped) = outdated_nodes(status.nodes.iter()) {
         eprintln!("note: {stopped}");
     }
 

@@ -8,6 +8,7 @@ use crate::binary::{older_binary, previous_binary, say};
 use crate::harness::{Cluster, binary_path, eventually};
 use crate::load::connect;
 use crate::pair::Pair;
+use crate::runner::Runner;
 
 /// The previous release divides whole numbers without a remainder in `where`, so it leaves out the documents with n = 1.
 const HALVES: &str = "kind = 'rekeyed'\nsources = [{ table = 't', partition_by = 'user', where = 'doc.n / 2 > 0' }]";
@@ -240,11 +241,19 @@ async fn a_mirror_gives_the_results_of_its_primary_before_and_after_the_upgrade(
     has_rows(&west.cluster, "halves", 2).await;
     let orders = described(&west.cluster, "orders_by_user", |view| view["state"] == "READY").await;
 
+    let previous_runner = Runner::start(&east.cluster, 1).await;
     restart_with_this_build(&mut east.cluster);
     east.cluster.healthy().await;
     has_rows(&west.cluster, "halves", 2).await;
 
-    east.run("cluster upgrade").ok();
+    let refused = east.run("cluster upgrade");
+    assert!(refused.code != 0 && refused.err.contains("a runner of the mirror does not know"), "{refused:?}");
+    previous_runner.stop();
+    eventually("the level is raised without the runner", || async {
+        let raised = east.run("cluster upgrade");
+        if raised.code == 0 { Ok(()) } else { Err(raised) }
+    })
+    .await;
     assert_eq!(rebuilt(&west.cluster, "halves").await["rebuild"]["changed_rows"], 3);
     eventually("the mirror equals its primary", || async {
         let verified = west.run("mirror verify");

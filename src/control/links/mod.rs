@@ -27,7 +27,7 @@ use crate::catalog_writes::writer::CatalogWriter;
 use crate::handle::Control;
 use crate::printable::printable;
 use crate::requests::ask_leader;
-pub use offers::wait_for_cluster_connection;
+pub use offers::{check_mirror_runners, wait_for_cluster_connection};
 pub use problems::problems;
 
 /// A request between nodes to change a link.

@@ -4,7 +4,9 @@ use std::time::Duration;
 
 use trivet_base::catalog::change::no_runner;
 use trivet_base::runtime::Attempts;
-use trivet_base::types::{ConnectionKind, Error, LINKS_TABLE, Link, RUNNERS_TAG, Result, RunnerOffer, ScanBounds};
+use trivet_base::types::{
+    ConnectionKind, Error, LINKS_TABLE, Level, Link, RUNNERS_TAG, Result, RunnerOffer, ScanBounds,
+};
 use trivet_node::Node;
 
 use super::table;
@@ -29,6 +31,20 @@ pub async fn wait_for_cluster_connection(node: &Node, name: &str) -> Result<()> 
         _ => Err(Error::invalid(format!(
             "there is no connection '{name}' to a Trivet cluster: add it to the connections file"
         ))),
+    };
+    wait_for(node, check).await
+}
+
+/// Fails while a runner that can copy a mirror does not know this level. It would leave the mirror's views with their
+/// former results, and find no difference.
+pub async fn check_mirror_runners(node: &Node, level: Level) -> Result<()> {
+    let check = |offers: &[RunnerOffer]| {
+        if offers.iter().all(|offer| offer.clusters.is_empty() || offer.level >= Some(level)) {
+            return Ok(());
+        }
+        Err(Error::invalid(format!(
+            "a runner of the mirror does not know {level}: restart it with a newer build first"
+        )))
     };
     wait_for(node, check).await
 }

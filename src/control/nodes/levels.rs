@@ -20,6 +20,7 @@ use trivet_wire::admin::LevelReport;
 use crate::catalog_writes::revisions::wait_for_revision;
 use crate::catalog_writes::writer::{CatalogWriter, STEP_TIMEOUT};
 use crate::handle::Control;
+use crate::links::check_mirror_runners;
 use crate::requests::ask_leader;
 
 /// A request between nodes to raise the feature level.
@@ -72,6 +73,11 @@ pub async fn upgrade_here(
             id.0,
             Level::NEWEST
         )));
+    }
+
+    // The migration of older data waits for no runner.
+    if (Level::PREVIOUS..newest).contains(&level) && directory.mirror().is_some() {
+        check_mirror_runners(node, newest).await?;
     }
 
     let report = LevelReport { level, newest, nodes: known.len() as u32 };

@@ -98,7 +98,7 @@ pub struct RunnerOffer {
     /// The connections to other clusters, by name. Only a mirror uses them.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub clusters: BTreeMap<String, PeerOffer>,
-    /// The newest feature level that the runner knows. Nodes of 0.6.0 refuse some links without it.
+    /// The newest feature level that the runner knows.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub level: Option<Level>,
 }
