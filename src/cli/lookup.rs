@@ -3,9 +3,7 @@
 use std::io::{self, IsTerminal};
 
 use bytes::Bytes;
-use trivet_base::document::Number;
 use trivet_base::types::{Comparison, FieldTest, Lookup, ScanBounds, ScanRequest, ViewRow};
-use trivet_client::Table;
 
 use super::data::{PageAges, ReadArgs};
 use super::render;
@@ -116,33 +114,12 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
             if !args.count && !global.json() {
                 eprintln!("{NO_ROW_PASSES}");
             }
-        } else if !global.json()
-            && let Some(meant) = shortest_form(&view, &request).await
-        {
-            eprintln!("no rows; a number has its shortest form in a partition: did you mean {meant}?");
         } else if !args.count && !global.json() {
             eprintln!("no rows");
         }
     }
     ages.finish();
     Ok(Exit::Ok)
-}
-
-/// The shortest form of a number in the partition, such as `42` for `42.0`, if the lookup finds rows for it.
-async fn shortest_form(view: &Table, request: &Lookup) -> Option<String> {
-    for (place, value) in request.partition.iter().enumerate() {
-        if !(value.contains('.') && value.ends_with('0') && Number::in_text(value.as_bytes()).is_some()) {
-            continue;
-        }
-
-        let spelling = value.trim_end_matches('0').trim_end_matches('.').to_owned();
-        let mut other = request.clone();
-        other.partition[place].clone_from(&spelling);
-        if !view.lookup(other).limit(1).collect_view_rows().await.ok()?.is_empty() {
-            return Some(spelling);
-        }
-    }
-    None
 }
 
 /// A row as a line of JSON. The values of `order_by` keep all their digits.

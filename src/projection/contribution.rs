@@ -14,7 +14,7 @@ use super::definition::{BadDocuments, Definition, Function, Kind};
 use super::document::{Document, Scalar, scalar_of, without_mark, without_piece};
 use super::elements::{DocumentFields, Element, counter_document, counter_of};
 use super::key::{self, VIEW_KEY_BYTES_MAX};
-use super::order::{canonical_json, canonical_value, numeric, ordering, sort_value};
+use super::order::{canonical_json, canonical_value, numeric, ordering, sort_value, sort_value_in};
 use super::source::{PartitionValue, Source};
 use super::source_expressions::{DocumentRun, EvaluatedDocument, SourceExpressions, partition_path};
 use super::spelling::Spelling;
@@ -275,7 +275,7 @@ impl Contributor {
             let mut spellings = String::new();
             for (place, order) in self.declared.order_by.iter().enumerate() {
                 let written = input.fields.scalar(&order.path, &together[0])?;
-                let sorted = sort_value(&written, self.edition);
+                let sorted = sort_value_in(order, &written, self.edition);
                 rest.push(':');
                 rest.push_str(&order_of(&sorted, order.descending, &order.path)?);
                 spellings.extend(Spelling::between(place, &written, &sorted).map(|spelling| spelling.encode()));

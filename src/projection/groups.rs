@@ -2,7 +2,7 @@
 
 use trivet_base::types::{Error, Result};
 
-use super::definition::{Definition, Kind};
+use super::definition::{Definition, Function, Kind};
 use super::excerpt::shortened;
 use super::paths::{OrderBy, check_order_by, check_path};
 use super::source::{PartitionValue, Source, last_step};
@@ -68,11 +68,17 @@ impl Definition {
     pub(crate) fn sorted_groups(&self) -> Option<Definition> {
         let first = self.sources.first().filter(|source| !source.group_by.is_empty())?;
 
-        // The values of the groups decide ties.
         let mut order_by = self.order_by.clone();
+        let functions = self.functions().unwrap_or_default();
+        for order in &mut order_by {
+            let aggregate = functions.iter().find(|aggregate| aggregate.name == order.path);
+            order.is_extreme = aggregate.is_some_and(|it| matches!(it.function, Function::Min(_) | Function::Max(_)));
+        }
+
+        // The values of the groups decide ties.
         for label in self.group_labels() {
             if order_by.iter().all(|order| order.path != label) {
-                order_by.push(OrderBy { path: label.to_owned(), descending: false });
+                order_by.push(OrderBy { path: label.to_owned(), descending: false, is_extreme: false });
             }
         }
 

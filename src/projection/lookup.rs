@@ -3,16 +3,18 @@
 //! The keys of a partition sort like the values of their `order_by` fields (`key`, `order`). So equal values for the
 //! first fields are a prefix of the key, and bounds on the next field are a range under this prefix.
 
+use std::borrow::Cow;
+
 use bytes::Bytes;
 use serde_json::value::RawValue;
-use trivet_base::document::JsonTypes;
+use trivet_base::document::{JsonTypes, Number};
 use trivet_base::types::{Comparison, Edition, Error, FieldTest, Lookup, Reason, Result, ViewKey, percent_decoded};
 
 use super::definition::{Definition, Kind};
 use super::document::{Scalar, scalar_of};
 use super::excerpt::shortened;
-use super::key::VIEW_KEY_BYTES_MAX;
-use super::order::{ordering, sort_value, write_json};
+use super::key::{VIEW_KEY_BYTES_MAX, text_in_tag};
+use super::order::{ordering, sort_value_in, write_json};
 use super::source::OrderBy;
 use super::spelling::{SPELLING_START, Spelling};
 use super::validation::check_edition;
@@ -125,13 +127,13 @@ impl KeyFormat {
                 )));
             }
 
-            let descending = self.sources[0].order_by[place].descending;
+            let order = &self.sources[0].order_by[place];
             prefix.push(':');
             if tests.len() == 1 && test.comparison == Comparison::Equal {
-                prefix.push_str(&encoded_operand(test, descending, self.edition)?);
+                prefix.push_str(&encoded_operand(test, order, self.edition)?);
                 equal += 1;
             } else {
-                range = Some(ends(tests, descending, self.edition)?);
+                range = Some(ends(tests, order, self.edition)?);
             }
         }
 
@@ -145,6 +147,17 @@ impl KeyFormat {
         Ok(([&*prefix, &*start].concat().into(), (prefix + &end).into()))
     }
 
+    /// The partition with each number in its shortest form, such as `42` for `42.0`. `None` if that is the same
+    /// partition, or if the view keeps numbers as they are written.
+    pub fn shortest_partition(&self, lookup: &Lookup) -> Option<Vec<String>> {
+        let shortest = |value: &String| {
+            let number = Number::parse(value.as_bytes()).map(|_| Scalar::Number(value));
+            number.and_then(|number| text_in_tag(number, self.edition)).map_or_else(|| value.clone(), Cow::into_owned)
+        };
+        let partition: Vec<String> = lookup.partition.iter().map(shortest).collect();
+        (partition != lookup.partition).then_some(partition)
+    }
+
     /// One probe for each field that a valid lookup compares with a value, in the order of `order_by`.
     pub fn type_probes(&self, lookup: &Lookup) -> Result<Vec<TypeProbe>> {
         let mut prefix = format!("{{{}}}", lookup.tag());
@@ -153,22 +166,22 @@ impl KeyFormat {
             let Some(test) = lookup.conditions.iter().find(|test| self.place_of(&test.path) == Some(place)) else {
                 break;
             };
-            let descending = self.sources[0].order_by[place].descending;
-            let operand = encoded_operand(test, descending, self.edition)?;
+            let order = &self.sources[0].order_by[place];
+            let operand = encoded_operand(test, order, self.edition)?;
             prefix.push(':');
 
             let operand_type = JsonTypes::of(&test.operand);
             if operand_type != JsonTypes::NULL {
                 let keys =
                     |start: &str, end: &str| (format!("{prefix}{start}").into(), format!("{prefix}{end}").into());
-                let null = ordering(&Scalar::Nothing, descending).unwrap_or_default();
+                let null = ordering(&Scalar::Nothing, order.descending).unwrap_or_default();
                 let kind = &operand[..1];
                 probes.push(TypeProbe {
                     path: test.path.clone(),
                     place,
                     operand_type,
                     of_operand_type: keys(kind, &format!("{kind}{PAST}")),
-                    with_value: if descending { keys("", &null) } else { keys(&(null + PAST), PAST) },
+                    with_value: if order.descending { keys("", &null) } else { keys(&(null + PAST), PAST) },
                 });
             }
             prefix.push_str(&operand);
@@ -278,7 +291,7 @@ impl KeyFormat {
 }
 
 /// The start and the end, after their common prefix, of the keys within the bounds on one field.
-fn ends(tests: &[(usize, &FieldTest)], descending: bool, edition: Edition) -> Result<(String, String)> {
+fn ends(tests: &[(usize, &FieldTest)], order: &OrderBy, edition: Edition) -> Result<(String, String)> {
     let mut start = None;
     let mut end = None;
     // The first hex digit of an encoded value says its type.
@@ -296,7 +309,7 @@ fn ends(tests: &[(usize, &FieldTest)], descending: bool, edition: Edition) -> Re
             }
         };
 
-        let mut bound = encoded_operand(test, descending, edition)?;
+        let mut bound = encoded_operand(test, order, edition)?;
         if test.operand.trim_ascii() == b"null" {
             return refuse("have null as a bound: use a text, a number, true or false");
         }
@@ -305,7 +318,7 @@ fn ends(tests: &[(usize, &FieldTest)], descending: bool, edition: Edition) -> Re
         }
 
         // A descending order exchanges the bounds. An excluded start and an included end lie past their value.
-        let is_start = is_lower != descending;
+        let is_start = is_lower != order.descending;
         if is_start != is_included {
             bound.push_str(PAST);
         }
@@ -321,13 +334,13 @@ fn ends(tests: &[(usize, &FieldTest)], descending: bool, edition: Edition) -> Re
 }
 
 /// The operand of a condition, as keys contain it.
-fn encoded_operand(test: &FieldTest, descending: bool, edition: Edition) -> Result<String> {
+fn encoded_operand(test: &FieldTest, order: &OrderBy, edition: Edition) -> Result<String> {
     let refuse = |why: &str| Error::invalid(format!("the value for {} {why}", test.path));
     let raw = serde_json::from_slice::<&RawValue>(&test.operand).ok();
     let scalar: Scalar<'_> = raw
         .and_then(|raw| scalar_of(raw.get()))
         .ok_or_else(|| refuse("must be JSON: a text in double quotes, a number, true, false or null"))?;
-    ordering(&sort_value(&scalar, edition), descending).ok_or_else(|| refuse("has too many digits"))
+    ordering(&sort_value_in(order, &scalar, edition), order.descending).ok_or_else(|| refuse("has too many digits"))
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::definition::{Definition, Function};
+use super::definition::Definition;
 use super::document::{Scalar, scalar_of};
 use super::elements::{DocumentFields, path_inside};
 use super::source::Source;
@@ -21,13 +21,9 @@ impl NumberTexts {
     pub fn new(definition: &Definition, source: &Source) -> NumberTexts {
         let is_sort_key = |name: &str| definition.order_by.iter().any(|order| order.path == name);
         let groups = source.group_by.iter().zip(definition.group_labels()).filter(|(_, label)| is_sort_key(label));
-        let extremes = definition.functions().unwrap_or_default().into_iter().filter_map(|it| match it.function {
-            Function::Min(path) | Function::Max(path) if is_sort_key(&it.name) => Some(path),
-            _ => None,
-        });
 
         let paths = source.order_by.iter().map(|order| &order.path).chain(groups.map(|(path, _)| path)).cloned();
-        let stored = paths.chain(extremes).filter(|path| !source.fields.contains_key(path));
+        let stored = paths.filter(|path| !source.fields.contains_key(path));
         NumberTexts {
             table: source.table.clone(),
             list: source.for_each.clone(),

@@ -9,6 +9,7 @@ use trivet_base::types::Edition;
 
 use super::decimal::Digits;
 use super::document::{Document, Scalar, elements_of, push_text, scalar_of};
+use super::paths::OrderBy;
 use super::spelling::Spelling;
 use super::time_order::sort_text_of;
 
@@ -31,6 +32,11 @@ pub fn sort_value<'a>(scalar: &Scalar<'a>, edition: Edition) -> Scalar<'a> {
         _ => None,
     };
     sorted.map_or_else(|| scalar.clone(), |text| Scalar::Text(text.into()))
+}
+
+/// The value by which a scalar sorts in this field of `order_by`.
+pub fn sort_value_in<'a>(order: &OrderBy, scalar: &'a Scalar<'_>, edition: Edition) -> Scalar<'a> {
+    if order.is_extreme { sort_value(&numeric(scalar, edition), edition) } else { sort_value(scalar, edition) }
 }
 
 /// The scalar where a number is needed: a decimal text becomes its number, and any other scalar stays.
@@ -187,6 +193,11 @@ pub fn write_json(hex: &[u8], descending: bool, spelling: Option<&Spelling>, out
         NOTHING => out.extend_from_slice(b"null"),
         FALSE => out.extend_from_slice(b"false"),
         TRUE => out.extend_from_slice(b"true"),
+        NUMBER if spelling.is_some() => {
+            let mut text = Vec::new();
+            spelling?.restore(&mut text);
+            serde_json::to_writer(out, std::str::from_utf8(&text).ok()?).ok()?;
+        }
         NUMBER => match bytes.next()? {
             ZERO => out.push(b'0'),
             ABOVE_ZERO => write_magnitude(bytes, 0, out)?,

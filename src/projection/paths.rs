@@ -21,13 +21,15 @@ pub struct OrderBy {
     pub path: String,
     /// Whether the greatest value comes first.
     pub descending: bool,
+    /// Whether the field is a `min` or `max`, and so sorts a decimal text as its number. No definition states this.
+    pub(crate) is_extreme: bool,
 }
 
 impl From<String> for OrderBy {
     fn from(text: String) -> OrderBy {
         match text.strip_prefix('-') {
-            Some(path) => OrderBy { path: path.to_owned(), descending: true },
-            None => OrderBy { path: text, descending: false },
+            Some(path) => OrderBy { path: path.to_owned(), descending: true, is_extreme: false },
+            None => OrderBy { path: text, descending: false, is_extreme: false },
         }
     }
 }

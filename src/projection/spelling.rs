@@ -2,7 +2,8 @@
 //!
 //! A spelling is `;PLACE,KEPT,SUFFIX`: the value at this place of `order_by` is the first KEPT bytes of its sort text,
 //! and then SUFFIX, which is percent-encoded. So an instant in UTC needs only `;0,19,Z`. Spellings follow all encoded
-//! values, so that the next field orders equal times however they are written.
+//! values, so that the next field orders equal times however they are written. A decimal text that sorts as a number is
+//! all suffix.
 
 use trivet_base::types::{percent_decoded, percent_encoded};
 
@@ -22,7 +23,11 @@ pub struct Spelling {
 impl Spelling {
     /// The spelling of the value at this place of `order_by`. `None` if the value sorts as it is written.
     pub fn between(place: usize, written: &Scalar<'_>, sorted: &Scalar<'_>) -> Option<Spelling> {
-        let (Scalar::Text(written), Scalar::Text(sorted)) = (written, sorted) else { return None };
+        let (written, sorted) = match (written, sorted) {
+            (Scalar::Text(written), Scalar::Text(sorted)) => (&**written, &**sorted),
+            (Scalar::Text(written), Scalar::Number(_)) => (&**written, ""),
+            _ => return None,
+        };
         let kept = written.bytes().zip(sorted.bytes()).take_while(|(one, other)| one == other).count();
         (written != sorted).then(|| Spelling { place, kept, suffix: written.as_bytes()[kept..].to_vec() })
     }

@@ -35,11 +35,12 @@ async fn the_node_warns_of_a_view_and_compares_its_definition() {
 
     let definition = totals("user", "max(total)");
     assert_warns(admin.create_view(NewView::of(&definition)).await.expect("created"), &[]);
-    eventually("a lookup suggests the shortest form", || async {
+    eventually("a lookup is refused with the shortest form", || async {
         let said = cluster.trivet(&["lookup", "v", "17850.0"]);
-        if said.err.contains("did you mean 17850?") { Ok(()) } else { Err(said) }
+        if said.code != 0 && said.err.contains("look up 17850 instead of 17850.0") { Ok(()) } else { Err(said) }
     })
     .await;
+    assert_eq!(cluster.trivet(&["lookup", "v", "17851.0", "--count"]).ok().trim(), "0");
 
     let misspelt = totals("usr", "max(total)");
     let planned = admin.create_view(NewView { dry_run: true, replace: true, ..NewView::of(&misspelt) }).await;

@@ -28,6 +28,7 @@ FIELDS: dict[str, list[Any]] = {
     "t": ["ab", "b", "c"],
     "f": [True, False],
     "price": [20, 2.5, "2.50", "9.75", "120.00", "3", "007", "-2"],
+    "postage": ["4.50", "10.00", "0.25", "120.00"],
     "code": [42, 42.0, "42", 7, "7", 2.5, "2.5"],
     "at": TIMES,
     "due": TIMES,
@@ -40,6 +41,7 @@ FIELDS: dict[str, list[Any]] = {
 FILTERED: list[tuple[str, str, list[Any]]] = [
     ("a", "DOUBLE", [*NUMBERS, "2.0", "7"]),
     ("price", "DOUBLE", [*NUMBERS, 20]),
+    ("postage", "DOUBLE", [*NUMBERS, "4.50", "10.00"]),
     ("mixed", "DOUBLE", [3, 1.5, 7]),
     ("o.x", "DOUBLE", NUMBERS),
     ("s", "VARCHAR", FIELDS["s"]),
@@ -187,6 +189,7 @@ class Drawer:
         return [
             *scalars * 2,
             _field("o.x", "DOUBLE"),
+            _operator("+", _field("price", "DOUBLE"), _field("postage", "DOUBLE")),
             Term("(doc.mixed * 1)", column("mixed", "DOUBLE")),
             Term("decimal(doc.mixed)", column("mixed", "DOUBLE")),
             Term("sum(doc.l)", f"list_sum({LIST})"),
@@ -202,5 +205,6 @@ class Drawer:
             _call("has({})", "{} IS NOT NULL", _field("o.x", "DOUBLE")),
             _call("has({})", "{} IS NOT NULL", _field("mixed", "VARCHAR")),
             _operator(self.random.choice(SIGNS), _field("mixed", "DOUBLE"), Term("3", "3")),
+            _operator(self.random.choice(SIGNS[2:]), _field("price", "DOUBLE"), _field("postage", "DOUBLE")),
             Term("doc.l.exists(e, e > 1)", f"(len(list_filter({LIST}, lambda e: e > 1)) > 0)"),
         ]

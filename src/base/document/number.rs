@@ -59,6 +59,13 @@ impl<'a> Number<'a> {
         Number::from_parts(unsigned.len() < text.len(), whole, fraction, 0)
     }
 
+    /// The numbers in two decimal texts, if one of them has a fraction. Texts of only digits can be postal codes or years,
+    /// whose ranges rely on the order of texts.
+    pub fn in_amounts(one: &'a [u8], other: &'a [u8]) -> Option<(Number<'a>, Number<'a>)> {
+        let numbers = Number::in_text(one).zip(Number::in_text(other));
+        numbers.filter(|_| one.contains(&b'.') || other.contains(&b'.'))
+    }
+
     /// The number as an integer, if it is one and its absolute value fits.
     pub fn integer(self) -> Option<i128> {
         let (sign, power, digits) = self.normalized();

@@ -103,8 +103,10 @@ impl<'a> Predicate<'a> {
             JsonTypes::TEXT if !self.tests_presence() => {
                 let text = scan::decode_string(scalar);
                 let as_number = (!self.numbers.is_empty()).then(|| Number::in_text(&text).map(among_numbers)).flatten();
-                let text = compared_text(text, self.sort_text);
-                let as_text = self.matches_one_of(&self.texts, |operand| text.cmp(operand));
+                let as_text = self.matches_amount(&text).unwrap_or_else(|| {
+                    let text = compared_text(text, self.sort_text);
+                    self.matches_one_of(&self.texts, |operand| text.cmp(operand))
+                });
                 as_number.map_or((found, as_text), |as_number| (found | JsonTypes::NUMBER, as_text || as_number))
             }
             JsonTypes::NUMBER => {
@@ -116,6 +118,15 @@ impl<'a> Predicate<'a> {
             }
             _ => (found, self.words.contains(&scalar)),
         }
+    }
+
+    /// Whether a text lies within a bound, if both are [amounts](Number::in_amounts). Equality stays that of texts.
+    fn matches_amount(&self, text: &[u8]) -> Option<bool> {
+        if matches!(self.written.comparison, Comparison::Equal | Comparison::NotEqual) {
+            return None;
+        }
+        let (amount, bound) = Number::in_amounts(text, self.decimal_texts.first()?)?;
+        Some(self.matches_one_of(&[bound], |bound| amount.compare(*bound)))
     }
 
     /// `order` compares the field with one of the sorted operands.

@@ -4,6 +4,9 @@
 //!
 //! A condition of another type than its field selects no key. So a lookup with conditions that finds nothing reads the
 //! first row of its partition, and further rows only if that one has another type.
+//!
+//! A value of a partition has no type, so `42.0` can be a text, or a number whose rows are under `42`. If only the latter
+//! has rows, the lookup is refused. Answering with them could give one user the rows of another.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,7 +15,7 @@ use bytes::Bytes;
 use trivet_base::catalog::TableEntry;
 use trivet_base::document::JsonTypes;
 use trivet_base::runtime::timeout_at;
-use trivet_base::types::{Answer, Lookup, Page, Result, ScanBounds, ScanRequest};
+use trivet_base::types::{Answer, Error, Lookup, Page, Result, ScanBounds, ScanRequest};
 use trivet_projection::KeyFormat;
 
 use super::entry_point::Router;
@@ -42,10 +45,18 @@ impl Router {
         let Some((format, lookup)) = translated else { return Ok(page) };
         page.body.view_keys = Some(format.keys.decode(page.body.rows.iter().map(|row| &row.key))?);
 
-        if is_first && page.body.count == 0 && page.body.cursor.is_none() && !lookup.conditions.is_empty() {
+        if !is_first || page.body.count > 0 || page.body.cursor.is_some() {
+            return Ok(page);
+        }
+
+        let probe = ScanRequest { rows_max: 1, level, any_replica, ..ScanRequest::default() };
+        if let Some(shortest) = format.keys.shortest_partition(&lookup) {
+            Box::pin(self.check_form_of_numbers(entry, &format.keys, [&lookup.partition, &shortest], &probe, context))
+                .await?;
+        }
+        if !lookup.conditions.is_empty() {
             let now = self.member.clock().now();
             let deadline = now + TYPE_CHECK_WAIT_MAX.min(context.deadline.saturating_duration_since(now) / 2);
-            let probe = ScanRequest { rows_max: 1, level, any_replica, ..ScanRequest::default() };
             let check = self.type_warning(entry, &format.keys, &lookup, &probe, Context { deadline, ..context });
             // The answer is valid without the check.
             if let Some(Ok(warning)) = timeout_at(deadline, Box::pin(check)).await {
@@ -53,6 +64,41 @@ impl Router {
             }
         }
         Ok(page)
+    }
+
+    /// Fails if the partition has no row as it is `written`, but has one in its `shortest` form. `probe` reads one row.
+    async fn check_form_of_numbers(
+        &self,
+        view: &Arc<TableEntry>,
+        format: &KeyFormat,
+        [written, shortest]: [&[String]; 2],
+        probe: &ScanRequest,
+        context: Context,
+    ) -> Result<()> {
+        let name = &view.descriptor.name;
+        let written_keys = format.range(name, &Lookup::of(written))?;
+        let shortest_keys = format.range(name, &Lookup::of(shortest))?;
+        if self.first_key(view, written_keys, probe, context).await?.is_some()
+            || self.first_key(view, shortest_keys, probe, context).await?.is_none()
+        {
+            return Ok(());
+        }
+
+        let (written, shortest) = (written.join(", "), shortest.join(", "));
+        Err(Error::invalid(format!(
+            "a number has its shortest form in {name}: look up {shortest} instead of {written}"
+        )))
+    }
+
+    async fn first_key(
+        &self,
+        view: &Arc<TableEntry>,
+        (start, end): (Bytes, Bytes),
+        probe: &ScanRequest,
+        context: Context,
+    ) -> Result<Option<Bytes>> {
+        let scan = ScanRequest { bounds: ScanBounds::Range(Some(start), Some(end)), ..probe.clone() };
+        Ok(self.scan(view, scan, context).await?.body.rows.pop().map(|row| row.key))
     }
 
     /// The warning for the first condition whose operand has a type that its field never has. `probe` reads one row.
@@ -64,10 +110,7 @@ impl Router {
         probe: &ScanRequest,
         context: Context,
     ) -> Result<Option<String>> {
-        let first_key = |(start, end): (Bytes, Bytes)| async move {
-            let scan = ScanRequest { bounds: ScanBounds::Range(Some(start), Some(end)), ..probe.clone() };
-            self.scan(view, scan, context).await.map(|mut page| page.body.rows.pop().map(|row| row.key))
-        };
+        let first_key = |keys| self.first_key(view, keys, probe, context);
         let partition = format.range(&view.descriptor.name, &Lookup::of(&lookup.partition))?;
         let Some(sample) = first_key(partition).await? else { return Ok(None) };
 

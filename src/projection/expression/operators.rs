@@ -2,6 +2,8 @@
 
 use std::cmp::Ordering;
 
+use trivet_base::document::Number;
+
 use super::failure::{Failure, StepCount};
 use super::times;
 use super::tree::{Arithmetic, Dialect};
@@ -17,7 +19,8 @@ pub fn calculate<'a>(
     dialect: Dialect,
     steps: &StepCount,
 ) -> Result<Value<'a>, Failure> {
-    let joins_texts = operator == Arithmetic::Add && left.text().is_some() && right.text().is_some();
+    let are_texts = left.text().is_some() && right.text().is_some();
+    let joins_texts = operator == Arithmetic::Add && are_texts && !are_amounts(left, right, dialect);
     if dialect == Dialect::Sql && !joins_texts && (left.text().is_some() || right.text().is_some()) {
         let numbers = [left.numeric(dialect), right.numeric(dialect)];
         if numbers.iter().all(|number| number.is_number()) {
@@ -56,6 +59,12 @@ pub fn calculate<'a>(
             times::calculate(operator, left, right).ok_or(Failure::NoNumber)
         }
     }
+}
+
+/// Whether two texts, such as `"9.50"` and `"10"`, are added and ordered as numbers.
+fn are_amounts(left: &Value<'_>, right: &Value<'_>, dialect: Dialect) -> bool {
+    let (Value::Text(one), Value::Text(other)) = (left, right) else { return false };
+    dialect == Dialect::Sql && Number::in_amounts(one.as_bytes(), other.as_bytes()).is_some()
 }
 
 /// `None` if the result needs decimals, or does not exist.
@@ -135,7 +144,9 @@ pub fn order(
         (Value::Int(one), Value::Int(other)) => Some(one.cmp(other)),
         (Value::Bool(one), Value::Bool(other)) => Some(one.cmp(other)),
         (Value::Bytes(one), Value::Bytes(other)) => Some(one.cmp(other)),
-        (Value::Text(one), Value::Text(other)) => Some(order_of_texts(one, other, dialect)),
+        (Value::Text(one), Value::Text(other)) if !are_amounts(left, right, dialect) => {
+            Some(order_of_texts(one, other, dialect))
+        }
         (Value::Time(_), _) | (_, Value::Time(_)) => {
             times::time_of(left).zip(times::time_of(right)).map(|(one, other)| one.cmp(&other))
         }

@@ -55,7 +55,10 @@ fn each_place_of_an_expression_gives_the_result_of_its_edition() {
         ("doc.price * 2 > 39", "null", "null", "true"),
         ("sum([doc.price, 1]) > 20", "false", "false", "true"),
         ("max(doc.price, '5') == '5'", "true", "true", "false"),
-        ("doc.zip + doc.price == '1011519.90'", "true", "true", "true"),
+        ("string(doc.zip + doc.price) == '10134.9'", "false", "false", "true"),
+        ("doc.zip + '-' + doc.price == '10115-19.90' && doc.zip + '7' == '101157'", "true", "true", "true"),
+        ("doc.price > '5'", "false", "false", "true"),
+        ("doc.zip < '20' && doc.price != '19.9'", "true", "true", "true"),
         ("doc.price == '19.9'", "false", "false", "false"),
         ("doc.at <= '2026-04-02'", "false", "false", "true"),
         ("doc.at == '2026-04-02T02:00:00+02:00'", "false", "false", "true"),
@@ -90,6 +93,7 @@ fn aggregates_take_decimal_texts_for_numbers_and_the_sum_of_nothing_is_null() {
         ("avg(a)", r#"10 "20""#, "10", "15"),
         ("max(a)", r#"20 "9.90""#, r#""9.90""#, "20"),
         ("min(a)", r#""120.00" "9.90""#, r#""120.00""#, r#""9.90""#),
+        ("max(a) + min(a)", r#""100.00" "9.50""#, r#""9.50100.00""#, "109.5"),
         ("count_distinct(a)", r#"42 42.0 "42" "042" "42.0""#, "4", "3"),
         ("count_distinct(a, a)", r#"42 42.0 "42""#, "2", "1"),
     ] {
@@ -118,6 +122,21 @@ fn a_number_has_one_partition_and_one_group_and_a_group_of_texts_keeps_its_type(
     let groups = view(json!({"group_by": ["a", "b"]}), Some("count_distinct(a)"));
     let [previous, in_sql] = EDITIONS.map(|edition| rows(&groups, edition, &[r#"{"a":"7","b":7}"#]));
     assert_eq!(previous, in_sql);
+}
+
+#[test]
+fn groups_sort_by_the_number_in_an_extreme() {
+    let documents = with_values(r#""100.00" "3.00" 20"#);
+    let mut groups = view(json!({"group_by": "a"}), Some("max(a)"));
+    groups.order_by = vec!["-x".to_owned().into()];
+
+    let format = KeyFormat::of(&groups);
+    let (start, end) = format.range("v", &Lookup::all().above("x", 10)).expect("a range");
+    let keys = rows(&groups, Edition::Current, &documents).into_iter().map(|(key, _)| key);
+    let selected: Vec<Bytes> = keys.filter(|key| (&start..&end).contains(&key)).collect();
+    let decoded = format.decode(selected.iter()).expect("keys of the view");
+    let sorted_by: Vec<Bytes> = decoded.into_iter().map(|key| key.order_by).collect();
+    assert_eq!(sorted_by, [r#"{"x":"100.00","a":"100.00"}"#, r#"{"x":20,"a":20}"#]);
 }
 
 #[test]

@@ -88,7 +88,11 @@ fn passes_in_model(test: &FieldTest, document: &Value) -> bool {
     let order = |one: &Value, other: &Value| match (one, other) {
         (Value::Null, Value::Null) => Some(std::cmp::Ordering::Equal),
         (Value::Bool(one), Value::Bool(other)) => Some(one.cmp(other)),
-        (Value::String(one), Value::String(other)) => Some(one.cmp(other)),
+        (Value::String(left), Value::String(right)) => {
+            let are_amounts = ORDERS.contains(&test.comparison) && (left.contains('.') || right.contains('.'));
+            let numbers = number(one).zip(number(other)).filter(|_| are_amounts);
+            numbers.map_or(Some(left.cmp(right)), |(one, other)| one.partial_cmp(&other))
+        }
         _ => number(one)?.partial_cmp(&number(other)?),
     };
     let values = found.iter().flat_map(|value| flattened(value));

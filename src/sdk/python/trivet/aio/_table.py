@@ -472,12 +472,7 @@ def _partition(given: Iterable[object]) -> list[str]:
     for part in parts:
         if not isinstance(part, str | Number):
             raise inputs.wrong_type("a value of the partition", "a str, number, date or UUID", part)
-    return [inputs.text("the value", part, empty=True) if isinstance(part, str) else _shortest(to_json(part)) for part in parts]
-
-
-def _shortest(number: str) -> str:
-    """A number as a view writes it in a partition: without zeros at the end of its fraction."""
-    return number.rstrip("0").rstrip(".") if number.partition(".")[2].isdigit() else number
+    return [inputs.text("the value", part, empty=True) if isinstance(part, str) else to_json(part) for part in parts]
 
 
 def _expiry(operation: kv.Operation, version: int) -> datetime | None:
