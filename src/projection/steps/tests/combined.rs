@@ -431,7 +431,7 @@ proptest! {
             let mut expected = Vec::new();
             for id in 0..2_u8 {
                 let numbers = ids.iter().filter(|it| it.as_f64() == Some(id.into())).count();
-                let n = numbers + ids.iter().filter(|it| **it == id.to_string()).count();
+                let n = numbers + ids.iter().filter(|it| it.as_str() == Some(&id.to_string())).count();
                 let shown = if numbers > 0 { json!(id) } else { json!(id.to_string()) };
                 expected.extend((n > 0).then(|| json!({"id": shown, "n": n, "ids": 1})));
             }
