@@ -29,6 +29,8 @@ fn is_for_users(path: &str) -> bool {
 fn words(text: &str) -> Vec<(usize, String)> {
     let mut found = Vec::new();
     for (at, line) in text.lines().enumerate() {
+        // A cell of a table ends like a sentence.
+        let line = line.replace(" |", " .");
         let mut parts = line.split("](");
         let first = parts.next();
         let after_targets = parts.map(|part| part.split_once(')').map_or("", |(_, rest)| rest));
@@ -103,7 +105,7 @@ fn pages_for_users_mention_no_older_version_and_no_feature_level() {
 fn versions_and_levels_are_found_but_not_addresses_or_fractions() {
     let found_in = |path: &str, text: &str| mentions_in(&Source { path: path.into(), text: text.into() }, 7);
     let clean = "trivet_0.7.0_amd64.deb on 10.0.2.1 waits 0.5 s or older, with openraft 0.10.2. Choose a level. 3 nodes \
-                 [finish](upgrade.md#raise-the-feature-level) `data_of_older_nodes`.";
+                 [finish](upgrade.md#raise-the-feature-level) `data_of_older_nodes`. | `level` | 3 |";
     assert_eq!(found_in("a.md", clean), Vec::<String>::new());
 
     for (text, found) in [
