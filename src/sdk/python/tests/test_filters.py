@@ -52,7 +52,8 @@ def test_a_joined_view_is_filtered_and_cached(
     view = db.create_view(definition, exist_ok=True)
     assert caplog.messages == []
 
-    assert view.count(1.0) == 2
+    with pytest.raises(trivet.Invalid, match="look up 1 instead of 1.0"):
+        view.count(1.0)
     [row] = view.lookup(1, filter=[("customer.name", "==", "Ana"), ("lines.0", "exists", True)]).all()
     assert row.json == {"id": 8, "user": 1, "lines": [{"order": 8}], "customer": {"name": "Ana"}}
 
