@@ -265,15 +265,6 @@ groups:
           summary: "The certificate of a node or of its CA expires within 21 days."
           remedy: "Renew a node's certificate with `trivet cert node --force`; replace an expiring CA first. Nodes reread the files every 10 s."
 
-      - alert: TrivetNoTls
-        expr: trivet_problems{code="NO_TLS"} > 0
-        for: 1h
-        labels:
-          severity: warning
-        annotations:
-          summary: "Other machines can reach a node, and TLS is off."
-          remedy: "Create certificates with `trivet cert`, and restart the node with `--tls DIR`."
-
       - alert: TrivetAuthNotEnforced
         expr: max by (job, code) (trivet_problems{code="AUTH_NOT_ENFORCED"}) > 0
         for: 1h

@@ -42,8 +42,8 @@ pub struct Config {
     pub advertise: String,
     /// The address to serve the console, metrics, health checks and data on, over HTTP, `host:port`.
     pub http: String,
-    /// Further host names under which the console and the data routes answer without TLS. IP addresses, `localhost`,
-    /// and the hosts of `http` and `advertise` need no entry.
+    /// Further host names under which the console, the metrics and the data routes answer without TLS. IP addresses,
+    /// `localhost`, and the hosts of `http` and `advertise` need no entry.
     pub http_hosts: Vec<String>,
     /// Whether the HTTP port serves data and administration, also to the console: `on`, `off`, or `auto` for only over
     /// TLS with enforced authentication, or if `http` is a loopback address and the request shows no sign of a proxy.

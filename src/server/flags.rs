@@ -52,8 +52,8 @@ pub struct Flags {
     /// Directory with ca.crt, tls.crt and tls.key from `trivet cert node`; turns on TLS and authentication
     #[arg(long, value_name = "DIRECTORY", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     pub tls: Option<String>,
-    /// Serve callers without TLS on purpose, so that the node does not warn about it
-    #[arg(long, conflicts_with = "tls")]
+    /// Serve every caller without TLS, although other machines can reach this node
+    #[arg(long, env = "TRIVET_INSECURE", value_parser = clap::builder::BoolishValueParser::new())]
     pub insecure: bool,
     /// Memory for blocks that were read from disk, in MiB
     #[arg(long, value_name = "MIB")]

@@ -68,7 +68,13 @@ enum ValueSource {
 /// Merges defaults, file, environment and flags. The path of the file comes from the flags or the environment. A
 /// cache whose size none of them sets gets its share of the memory budget.
 pub fn load(flags: &Flags, environment: &dyn Fn(&str) -> Option<OsString>) -> Result<Config, ConfigError> {
-    merge_layers(flags, environment)?.finish(memory::available())
+    let config = merge_layers(flags, environment)?.finish(memory::available())?;
+
+    // A forgotten variable would otherwise let a node with TLS admit callers without it.
+    if flags.insecure && !config.tls.dir.as_os_str().is_empty() {
+        return Err(ConfigError::one("--insecure and TRIVET_INSECURE are for a node without TLS: remove them, or --tls"));
+    }
+    Ok(config)
 }
 
 fn merge_layers(flags: &Flags, environment: &dyn Fn(&str) -> Option<OsString>) -> Result<MergedLayers, ConfigError> {

@@ -167,7 +167,7 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     if let Some(keeper) = node.gatekeeper() {
         http.identify_with(keeper, &control);
     }
-    super::security::report(&config, &node, [grpc_addr, http_addr]);
+    super::security::report(&node);
     super::monitoring::start(&config, &node, &control, &recorder);
     let settings = LiveSettings::start(&config, &node);
     check_node(&live, &ready, &node);

@@ -1,6 +1,6 @@
 //! Sets up the security of a node from its configuration, and reports its problems.
 
-use std::net::SocketAddr;
+use std::net::ToSocketAddrs;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -17,11 +17,11 @@ use super::tls::{Plaintext, Tls};
 const REPORT_EVERY: Duration = Duration::from_secs(1);
 
 impl Config {
-    /// Reads and checks the certificates. `None` if TLS is off.
+    /// Reads and checks the certificates. `None` if TLS is off, which only loopback addresses allow by default.
     pub(super) fn security(&self, clock: &Clock) -> Result<Option<SecurityOptions>, ConfigError> {
         let Tls { dir, console_dir, name, plaintext } = &self.tls;
         if dir.as_os_str().is_empty() {
-            return Ok(None);
+            return if *plaintext == Plaintext::Accept { Ok(None) } else { self.check_loopback().map(|()| None) };
         }
 
         let console = Some(console_dir.as_path()).filter(|path| !path.as_os_str().is_empty());
@@ -33,6 +33,21 @@ impl Config {
         Ok(Some(SecurityOptions { certificates, accepts_plaintext, audit_file }))
     }
 
+    /// Fails if other machines could reach a port. A host that does not resolve fails when its port is bound.
+    fn check_loopback(&self) -> Result<(), ConfigError> {
+        let mut problems = Vec::new();
+        for (key, address) in [("listen", &self.listen), ("http", &self.http)] {
+            let mut resolved = address.to_socket_addrs().into_iter().flatten();
+            if resolved.any(|resolved| !resolved.ip().to_canonical().is_loopback()) {
+                problems.push(format!(
+                    "{key}: other machines can reach {address}, and TLS is off: give --tls DIR (`trivet cert` makes \
+                     one), or --insecure to serve every caller"
+                ));
+            }
+        }
+        if problems.is_empty() { Ok(()) } else { Err(ConfigError { problems }) }
+    }
+
     /// The host names under which the console answers without TLS.
     pub(super) fn console_hosts(&self) -> Vec<String> {
         let own = [&self.http, &self.advertise].into_iter().filter_map(|address| split_address(address).ok());
@@ -40,17 +55,9 @@ impl Config {
     }
 }
 
-/// Reports the problems of the node's security until it stops. `ports` are the addresses that it listens on.
-pub(super) fn report(config: &Config, node: &Arc<Node>, ports: [SocketAddr; 2]) {
-    let Some(keeper) = node.gatekeeper().cloned() else {
-        let exposed = ports.into_iter().find(|port| !port.ip().to_canonical().is_loopback());
-        if let (Some(port), Plaintext::Refuse) = (exposed, config.tls.plaintext) {
-            let sentence = format!("other machines can reach {port}, and TLS is off");
-            tracing::warn!("{sentence}: give --tls DIR (`trivet cert` makes one) or --insecure");
-            node.notices().set(ProblemCode::NoTls, Some(sentence));
-        }
-        return;
-    };
+/// Reports the problems of the node's security until it stops.
+pub(super) fn report(node: &Arc<Node>) {
+    let Some(keeper) = node.gatekeeper().cloned() else { return };
 
     let node = node.clone();
     spawn(async move {

@@ -195,12 +195,12 @@ async fn the_remaining_nodes_serve_all_keys_after_a_node_has_stopped() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_raised_error_makes_the_cluster_unhealthy_and_a_warning_does_not() {
-    use trivet_base::types::ProblemCode::{AuthNotEnforced, CertificateExpires, CertificateRejected, NoTls};
+    use trivet_base::types::ProblemCode::{AuthNotEnforced, CertificateExpires, CertificateRejected};
     let directories = directories(1);
     let running = founders(&directories).await.remove(0);
     let mut cluster = v1::cluster_client::ClusterClient::new(channel(&running).await);
     for (code, warning) in
-        [(CertificateRejected, false), (NoTls, true), (AuthNotEnforced, true), (CertificateExpires, true)]
+        [(CertificateRejected, false), (AuthNotEnforced, true), (CertificateExpires, true)]
     {
         running.node().notices().set(code, Some("look here".to_owned()));
         let status = cluster.status(v1::StatusRequest {}).await.expect("a status").into_inner();

@@ -16,7 +16,7 @@ pub struct Tls {
     pub console_dir: PathBuf,
     /// The DNS name that all node certificates have, and no other certificates.
     pub name: String,
-    /// Whether callers without TLS are served.
+    /// Whether callers without TLS are served. On a node without TLS, `accept` means the same as `--insecure`.
     pub plaintext: Plaintext,
 }
 
@@ -24,7 +24,7 @@ pub struct Tls {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Plaintext {
-    /// A node with TLS refuses them. A node without TLS warns if other machines can reach it.
+    /// A node with TLS refuses them. A node without TLS starts only on loopback addresses.
     Refuse,
     /// The node serves them until `trivet auth enforce`.
     Accept,

@@ -140,6 +140,25 @@ async fn a_node_refuses_an_unknown_storage_format_and_names_it() {
     refused_start(&cluster.node(1).start_refused(), &["FORMAT"]);
 }
 
+#[test]
+fn a_node_without_tls_starts_on_a_reachable_address_only_if_it_is_insecure_on_purpose() {
+    let directory = tempfile::tempdir().expect("a directory");
+    let data = directory.path().join("node");
+    // The address is reserved for documentation, and `--check-config` binds no port.
+    let check = |flags: &str, insecure: &str| {
+        let line = format!("serve --id 1 --advertise 127.0.0.1:7401 --check-config {flags}");
+        finish(binary().args(line.split(' ')).arg("--data").arg(&data).env("TRIVET_INSECURE", insecure))
+    };
+
+    for flags in ["--listen 192.0.2.1:7401", "--listen 0.0.0.0:7401", "--http [::]:7501"] {
+        refused_start(&check(flags, "0"), &["other machines can reach", "--tls DIR", "--insecure"]);
+        check(flags, "1").ok();
+        check(&format!("{flags} --insecure"), "0").ok();
+    }
+    check("--listen localhost:7401 --http [::1]:7501", "0").ok();
+    refused_start(&check("--tls certificates", "1"), &["for a node without TLS"]);
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn errors_about_unknown_or_invalid_settings_name_the_setting() {
     let directory = tempfile::tempdir().expect("a directory");

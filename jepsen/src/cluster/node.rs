@@ -173,6 +173,8 @@ impl Node {
         }
         if let Some(certificate) = &fixed.certificate {
             command.env("TRIVET_TLS_DIR", &certificate.directory);
+        } else {
+            command.arg("--insecure");
         }
         match &self.entry {
             Entry::Founder(peers) => command.args(["--found", peers]),

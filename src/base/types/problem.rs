@@ -103,8 +103,6 @@ codes! {
     CertificateExpires = "CERTIFICATE_EXPIRES", Warning, "The certificate of a node or of its CA expires within 21 days.",
         "Renew a node's certificate with `trivet cert node --force`; replace an expiring CA first. Nodes reread the \
          files every 10 s.";
-    NoTls = "NO_TLS", Warning, "Other machines can reach a node, and TLS is off.",
-        "Create certificates with `trivet cert`, and restart the node with `--tls DIR`.";
     AuthNotEnforced = "AUTH_NOT_ENFORCED", Warning, "The cluster accepts calls without an identity.",
         "Give credentials to the clients that `trivet auth callers` lists, then run `trivet auth enforce`.";
     LinkNotRunning = "LINK_NOT_RUNNING", Warning, "No runner has reported on a link for 10 s.",

@@ -123,7 +123,7 @@ impl HttpGuard {
     async fn serve_page(&self, visitor: Visitor, mut request: Request, next: Next) -> Result<Response, Refusal> {
         let path = request.uri().path();
         let token = authorization(request.headers());
-        if path.starts_with("/api/") && !visitor.peer.tls {
+        if (path.starts_with("/api/") || path == "/metrics") && !visitor.peer.tls {
             self.check_host(request.headers())?;
         }
 

@@ -15,6 +15,7 @@ const CASES: &[(&str, &[&str], &str, u16, &str)] = &[
     (PUT, &["host: evil.example"], "2", 403, DENIED),
     (PUT, &["x-forwarded-for: 192.0.2.1"], "2", 403, DENIED),
     ("GET /v1/tables/t/rows/k", &["host: evil.example"], "", 403, DENIED),
+    ("GET /metrics", &["host: evil.example"], "", 403, DENIED),
     ("GET /v1/tables/t/rows/k", &["sec-fetch-site: cross-site"], "", 403, DENIED),
     ("GET /v1/tables/t/changes", &["origin: http://localhost:3000"], "", 403, DENIED),
     ("OPTIONS /v1/tables/t/rows/k", &["origin: http://evil.example"], "", 403, DENIED),
