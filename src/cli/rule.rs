@@ -189,7 +189,6 @@ async fn change_rules(change: RulesChange, create: bool, global: &Global) -> End
     if applies_file {
         notes.extend(unwatched(&client, &after).await);
     }
-    notes.extend(ending_switches(&after));
     for note in notes {
         eprintln!("{note}");
     }
@@ -232,14 +231,6 @@ async fn check(args: Check, global: &Global) -> Ended {
         say!("{}", render::allowance(&answer));
     }
     Ok(if answer.allowed { Exit::Ok } else { Exit::Denied })
-}
-
-/// Warns of the switches that will count as missing, and so as on.
-fn ending_switches(set: &RuleSet) -> impl Iterator<Item = String> {
-    let now_ms = Clock::system().wall_ms();
-    let ending =
-        set.rules.iter().filter(move |(_, rule)| rule.is_switch() && rule.is_on(now_ms) && rule.has_ended(u64::MAX));
-    ending.map(|(name, _)| format!("warning: {}", render::ending_switch(name)))
 }
 
 /// Names the switches whose `auto_off` watches a table that does not exist. Its name may be mistyped.

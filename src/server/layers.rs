@@ -72,7 +72,9 @@ pub fn load(flags: &Flags, environment: &dyn Fn(&str) -> Option<OsString>) -> Re
 
     // A forgotten variable would otherwise let a node with TLS admit callers without it.
     if flags.insecure && !config.tls.dir.as_os_str().is_empty() {
-        return Err(ConfigError::one("--insecure and TRIVET_INSECURE are for a node without TLS: remove them, or --tls"));
+        return Err(ConfigError::one(
+            "--insecure and TRIVET_INSECURE are for a node without TLS: remove them, or --tls",
+        ));
     }
     Ok(config)
 }

@@ -199,9 +199,7 @@ async fn a_raised_error_makes_the_cluster_unhealthy_and_a_warning_does_not() {
     let directories = directories(1);
     let running = founders(&directories).await.remove(0);
     let mut cluster = v1::cluster_client::ClusterClient::new(channel(&running).await);
-    for (code, warning) in
-        [(CertificateRejected, false), (AuthNotEnforced, true), (CertificateExpires, true)]
-    {
+    for (code, warning) in [(CertificateRejected, false), (AuthNotEnforced, true), (CertificateExpires, true)] {
         running.node().notices().set(code, Some("look here".to_owned()));
         let status = cluster.status(v1::StatusRequest {}).await.expect("a status").into_inner();
         assert_eq!((status.healthy, status.problems.is_empty()), (warning, warning), "{status:?}");

@@ -67,6 +67,36 @@ async fn a_new_switch_that_is_on_for_a_time_is_off_afterwards() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_until_of_a_switch_ends_its_trial_and_a_file_does_not_begin_it_again() {
+    let cluster = Cluster::of(1).await;
+    let path = cluster.root().join("trials.toml");
+    let apply = |command: &str, text: &str| {
+        std::fs::write(&path, text).expect("written");
+        run(&cluster, &format!("{command} {}", path.display()))
+    };
+    let new = "[rules.new]\nshare = '10%'\nuntil = '1s'\n";
+    let wider = "[rules.wider]\nshare = '50%'\nuntil = '1s'\n";
+    let past = "[rules.past]\nshare = '10%'\nuntil = 2020-01-01T00:00:00Z\n";
+
+    run(&cluster, "rule on wider --share 10%").ok();
+    apply("rule apply", &wider.replace("rules.", "")).ok();
+    apply("apply", &[new, past].concat()).ok();
+    eventually("the trials have ended", || async {
+        let rules = run(&cluster, "rule list -o json").json();
+        let states = [&rules["new"]["on"], &rules["past"]["on"], &rules["wider"]];
+        let expected = serde_json::json!([false, false, {"share_per_mille": 100}]);
+        if serde_json::json!(states) == expected { Ok(()) } else { Err(rules) }
+    })
+    .await;
+
+    let ended = run(&cluster, "rule list -o json").json();
+    apply("apply --check", &[new, past].concat()).ok();
+    let again = apply("apply", wider);
+    assert!(again.code != 0 && again.err.contains("its trial may be over"), "{again:?}");
+    assert_eq!(run(&cluster, "rule list -o json").json(), ended);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_plan_turns_its_switches_in_one_change_and_a_long_poll_follows_them() {
     let mut cluster = Cluster::relaxed(3).await;
     let client = client(&cluster).await;

@@ -18,7 +18,6 @@ use super::file::{DeclaredRule, Name, is_internal};
 use super::plan::ApplyPlan;
 use crate::common::exit::Ended;
 use crate::common::time::show_time_ms;
-use crate::render::ending_switch;
 
 /// Creates, changes and drops rules.
 pub async fn rules(plan: &mut ApplyPlan<'_>, admin: &Admin) -> Ended<()> {
@@ -37,8 +36,8 @@ pub async fn rules(plan: &mut ApplyPlan<'_>, admin: &Admin) -> Ended<()> {
             None => written.rule.clone(),
         };
         warn_if_idle(plan, place, &rule);
-        if written.rule.is_switch() && written.rule.on && written.rule.has_ended(u64::MAX) {
-            plan.warn(place, ending_switch(name));
+        if written.rule.lacks_afterwards() && written.rule.has_ended(plan.options.now_ms) {
+            rule = after_trial(rule, old);
         }
 
         // A node compares definitions without `afterwards`. So refuse a change of only that field.
@@ -130,6 +129,16 @@ fn with_switches(plan: &mut ApplyPlan<'_>, place: &Name, written: &DeclaredRule,
         // A duration counts from the run that first set it.
         stated.until_ms = old.until_ms.or(stated.until_ms);
     }
+
+    // A switch loses its `until` when it returns to its earlier state. Only `--switches` begins the trial again.
+    if written.lasts.is_some() && stated.lacks_afterwards() && old.until_ms.is_none() && !plan.options.switches {
+        if !old.on && old.tripped.is_none() {
+            stated.until_ms = None;
+        } else if written.has_share && stated.share_per_mille != old.share_per_mille {
+            let advice = "write its `until` as a time, or add --switches";
+            plan.refuse(place, format!("the switch {place} has another share, so its trial may be over: {advice}"));
+        }
+    }
     if stated.off_until_ms.is_none() {
         stated.off_until_ms = old.off_until_ms.filter(|&until_ms| until_ms <= now_ms);
     }
@@ -155,6 +164,14 @@ fn with_switches(plan: &mut ApplyPlan<'_>, place: &Name, written: &DeclaredRule,
         plan.warn(place, format!("the rule {place} {difference}; --switches sets it as in the file"));
     }
     kept
+}
+
+/// A switch whose time in the file is over. It keeps the state to which it has returned, and a new one is off.
+fn after_trial(rule: Rule, old: Option<&Rule>) -> Rule {
+    let Some(&Rule { on, share_per_mille, off_until_ms, until_ms, .. }) = old else {
+        return Rule { on: false, until_ms: None, ..rule };
+    };
+    Rule { on, share_per_mille, off_until_ms, until_ms, ..rule }
 }
 
 /// Warns of a rule that probably does not do what its author expects.

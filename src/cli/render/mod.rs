@@ -24,7 +24,7 @@ pub use data::{
 };
 pub use documents::{json as documents_json, sample as sampled_documents};
 pub use monitoring::{missing_nodes, slow_call_json, slow_calls, slow_group_json, slow_groups};
-pub use rules::{allowance, allowance_json, ending_switch, forecast_json, forecasts, rules, rules_json};
+pub use rules::{allowance, allowance_json, forecast_json, forecasts, rules, rules_json};
 pub use views::{
     ShardComparison, verification, verification_json, view, view_json, view_pausing, view_progress, views,
 };

@@ -25,14 +25,6 @@ pub fn rules(set: &RuleSet, now_ms: u64) -> String {
     std::iter::once(table.render()).chain(reasons).collect()
 }
 
-/// The warning for a switch that is on and has `until`.
-pub fn ending_switch(name: &str) -> String {
-    format!(
-        "after its `until`, the switch {name} counts as missing, so `is_on` is true for all users: to turn it off then, \
-         use `trivet rule on {name} --for DURATION`"
-    )
-}
-
 /// The answer to a check, as a sentence.
 pub fn allowance(answer: &Allowance) -> String {
     let rule = answer.rule.as_deref().unwrap_or_default();

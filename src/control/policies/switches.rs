@@ -47,7 +47,8 @@ pub async fn run(writer: Arc<CatalogWriter>) {
 async fn maintain_rules(writer: &CatalogWriter) -> Result<()> {
     let directory = writer.node().directory();
     let now_ms = writer.node().clock().wall_ms();
-    if directory.rules().any(|(_, rule)| rule.is_due_to_return(now_ms)) {
+    let is_due = |rule: &Rule| rule.is_due_to_return(now_ms) || (rule.lacks_afterwards() && !rule.has_ended(now_ms));
+    if directory.rules().any(|(_, rule)| is_due(rule)) {
         change_rules_here(writer, RulesAsk::default()).await?;
     }
 

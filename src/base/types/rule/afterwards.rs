@@ -7,7 +7,7 @@ use std::borrow::Cow;
 
 use serde::{Deserialize, Serialize};
 
-use super::Rule;
+use super::{Planned, Rule};
 
 /// The state of a switch after [`Rule::until_ms`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -26,6 +26,24 @@ impl Rule {
     /// Whether only applications follow the rule.
     pub fn is_switch(&self) -> bool {
         !self.has_effect() && self.plan.is_none()
+    }
+
+    /// Whether this is a switch that is on until a time, and has no state for afterwards yet.
+    pub fn lacks_afterwards(&self) -> bool {
+        let is_wanted = self.planned.as_ref().map_or(Planned::from_own_state(self).was_on, |planned| planned.was_on);
+        self.is_switch() && is_wanted && self.until_ms.is_some() && self.afterwards.is_none()
+    }
+
+    /// Lets a switch with an `until` end like one that is turned on for a time. `old` is the rule that it replaces.
+    ///
+    /// A stored switch that has ended stays as it is, because programs already treat it as missing.
+    pub(super) fn complete_afterwards(&mut self, old: Option<&Rule>, now_ms: u64) {
+        let has_ended_before = old.is_some_and(|old| old.until_ms == self.until_ms && old.has_ended(now_ms));
+        if self.lacks_afterwards() && !has_ended_before {
+            let missing = Rule { on: false, share_per_mille: self.share_per_mille, ..Rule::default() };
+            let old = old.filter(|old| old.is_switch()).unwrap_or(&missing).at(now_ms);
+            self.afterwards = Some(old.state_to_return_to(self.share_per_mille, now_ms));
+        }
     }
 
     /// The state to return to, if the switch is now turned on for a time with this share. If that changes nothing, the

@@ -84,7 +84,8 @@ impl Rule {
 /// Errors: `INVALID_REQUEST` if a plan names a missing rule or a plan, or is off only for a time.
 pub fn settle_plans(before: &BTreeMap<String, Rule>, rules: &mut BTreeMap<String, Rule>, now_ms: u64) -> Result<()> {
     rules.keys().try_for_each(|name| check_plan_members(name, rules))?;
-    for rule in rules.values_mut().filter(|rule| rule.is_due_to_return(now_ms)) {
+    for (name, rule) in rules.iter_mut() {
+        rule.complete_afterwards(before.get(name), now_ms);
         *rule = rule.at(now_ms).into_owned();
     }
 
