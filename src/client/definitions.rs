@@ -1,10 +1,11 @@
 //! Creates the tables and views that an application needs at its start, unless they exist.
 
+use std::fmt::Display;
 use std::time::Duration;
 
 use trivet_base::runtime::{Attempts, Backoff};
 use trivet_base::types::{Error, Partitioning, Reason, Result, TableDescriptor};
-use trivet_wire::admin::{NewTable, NewView, ViewDetails, ViewState};
+use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable, NewView, ViewDetails, ViewState};
 
 use crate::Admin;
 use crate::options::TIMEOUT_MAX;
@@ -17,31 +18,43 @@ const PAUSE_LONGEST: Duration = Duration::from_millis(500);
 const CREATIONS_MAX: usize = 3;
 
 impl Admin {
-    /// Like [`Admin::create_table_with_ttl`], but an existing table stays as it is. Returns and logs a warning if that
-    /// table has another kind or default time to live.
-    pub async fn ensure_table(&self, table: NewTable, ttl: Option<Duration>) -> Result<Vec<String>> {
+    /// Like [`Admin::create_table_with_ttl`], but accepts an existing table with the same definition. The kind and the
+    /// default time to live always count, and the replicas and the history if they are not the defaults.
+    ///
+    /// Errors: `TABLE_EXISTS` if the existing table differs.
+    pub async fn ensure_table(&self, table: NewTable, ttl: Option<Duration>) -> Result<()> {
         match create_until_determined(|| self.create_table_with_ttl(table.clone(), ttl)).await {
             Err(error) if error.reason == Reason::TableExists => {
                 let found = self.table(&table.name).await?.table;
-                Ok(logged(Vec::from_iter(difference(&found, &table.partitioning, ttl.map(millis)))))
+                check_kind(&found, &table.partitioning, ttl.map(millis))?;
+
+                let history_ms = Some(table.history_ms).filter(|ms| *ms != HISTORY_MS_DEFAULT);
+                let read_replicas = Some(table.read_replicas).filter(|count| *count > 0);
+                check_settings(&found, table.replication, history_ms)?;
+                check_setting(&found, "read_replicas", found.read_replicas, read_replicas)
             }
-            created => created.map(|_| Vec::new()),
+            created => created.map(drop),
         }
     }
 
-    /// Like [`Admin::create_view`], but an existing view stays as it is, unless [`NewView::replace`] is set. Returns and
-    /// logs the node's warnings about a new view, or the difference between an existing view and this definition.
+    /// Like [`Admin::create_view`], but accepts an existing view with the same definition, unless [`NewView::replace`]
+    /// is set. Returns and logs the node's warnings about a new view.
+    ///
+    /// Errors: `TABLE_EXISTS` if the existing view has another definition, or differs in a setting that `view` names.
     pub async fn ensure_view(&self, view: NewView) -> Result<Vec<String>> {
         let create = || self.create_view(view.clone());
         let created = if view.replace { create().await } else { create_until_determined(create).await };
 
-        let warnings = match created {
+        match created {
             Err(error) if error.reason == Reason::TableExists && !view.replace => {
-                Vec::from_iter(self.view_difference("", &view.definition).await?)
+                let (found, difference) = self.compare_view("", &view.definition).await?;
+                if let Some(difference) = difference {
+                    return Err(Error::new(Reason::TableExists, difference));
+                }
+                check_settings(&found.table.table, view.replication, view.history_ms).map(|()| Vec::new())
             }
-            created => created?.warnings(),
-        };
-        Ok(logged(warnings))
+            created => Ok(logged(created?.warnings())),
+        }
     }
 
     /// Waits until the view with this name is ready. While it is being replaced, waits for the new view.
@@ -85,15 +98,35 @@ fn logged(warnings: Vec<String>) -> Vec<String> {
     warnings
 }
 
-/// A warning, if an existing table is not the desired one.
-fn difference(found: &TableDescriptor, partitioning: &Partitioning, ttl_ms: Option<u64>) -> Option<String> {
+/// Fails if an existing table has another kind or default time to live than the desired one.
+fn check_kind(found: &TableDescriptor, partitioning: &Partitioning, ttl_ms: Option<u64>) -> Result<()> {
     let actual = match found.view {
         Some(_) => "a view".to_owned(),
-        None if found.partitioning == *partitioning && found.default_ttl_ms == ttl_ms => return None,
+        None if found.partitioning == *partitioning && found.default_ttl_ms == ttl_ms => return Ok(()),
         None => describe(&found.partitioning, found.default_ttl_ms),
     };
     let desired = describe(partitioning, ttl_ms);
-    Some(format!("{} exists as {actual}, not as {desired}: alter or drop it, or use another name", found.name))
+    let text = format!("{} exists as {actual}, not as {desired}: alter or drop it, or use another name", found.name);
+    Err(Error::new(Reason::TableExists, text))
+}
+
+/// Checks the settings that both tables and views have.
+fn check_settings(found: &TableDescriptor, replication: Option<u32>, history_ms: Option<u64>) -> Result<()> {
+    check_setting(found, "replication", found.desired_replication.unwrap_or(found.replication), replication)?;
+    check_setting(found, "history_ms", found.history_ms, history_ms)
+}
+
+/// Fails if the caller names a setting, and an existing table or view has another value.
+fn check_setting<T: Display + PartialEq>(
+    found: &TableDescriptor,
+    name: &str,
+    actual: T,
+    desired: Option<T>,
+) -> Result<()> {
+    let Some(desired) = desired.filter(|desired| *desired != actual) else { return Ok(()) };
+    let text =
+        format!("{} exists, but its {name} is {actual}, not {desired}: alter it, or use another name", found.name);
+    Err(Error::new(Reason::TableExists, text))
 }
 
 fn describe(partitioning: &Partitioning, ttl_ms: Option<u64>) -> String {

@@ -114,11 +114,16 @@ fn advised_wait(error: &Error) -> Option<Duration> {
 
 /// Converts an error to a gRPC status.
 pub fn to_status(error: &Error) -> Status {
-    status_with_code(code(error.reason), error)
+    to_status_with(error, HashMap::new())
 }
 
-fn status_with_code(code: Code, error: &Error) -> Status {
-    let mut metadata = HashMap::new();
+/// Like [`to_status`], with further entries for `ErrorInfo.metadata`. They must be short, because they travel in a
+/// header.
+pub fn to_status_with(error: &Error, metadata: HashMap<String, String>) -> Status {
+    status_with_code(code(error.reason), error, metadata)
+}
+
+fn status_with_code(code: Code, error: &Error, mut metadata: HashMap<String, String>) -> Status {
     if let Some(leader) = error.leader {
         metadata.insert(LEADER.to_owned(), leader.0.to_string());
     }
@@ -167,7 +172,7 @@ pub fn explain(status: &Status) -> Option<Status> {
                 }
                 text => clip(text).to_owned(),
             };
-            Some(status_with_code(Code::Unimplemented, &Error::invalid(text)))
+            Some(status_with_code(Code::Unimplemented, &Error::invalid(text), HashMap::new()))
         }
         _ => None,
     }

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use futures::StreamExt;
+use tonic_types::StatusExt;
 use trivet_base::types::{Kind, Result, ScanBounds};
 use trivet_client::Client;
 use trivet_client::orders::{
@@ -225,10 +226,15 @@ async fn grpc_and_the_command_line_check_out_cancel_and_count_archived_orders() 
     });
     let order = first.await.into_inner().order.expect("an order");
     assert_eq!(order.fields, r#"{"rate":1.10}"#);
-    let short = service.checkout(request("b", 2, "")).await.expect("answered").into_inner();
-    assert_eq!(short.shortage, Some(grpc::Shortage { product_id: "tea".into(), wanted: 2, available: 1 }));
-    let poor = service.checkout(request("b", 1, "")).await.expect("answered").into_inner();
-    assert_eq!((poor.order, poor.low_balance), (None, Some(200)));
+    let details = |status: tonic::Status| {
+        let info = status.get_details_error_info().expect("details");
+        assert_eq!((status.code(), &*info.reason), (tonic::Code::FailedPrecondition, "PRECONDITION_FAILED"));
+        serde_json::json!(info.metadata)
+    };
+    let short = service.checkout(request("b", 2, "")).await.expect_err("short");
+    assert_eq!(details(short), serde_json::json!({ "product_id": "tea", "wanted": "2", "available": "1" }));
+    let poor = service.checkout(request("b", 1, "")).await.expect_err("too little money");
+    assert_eq!(details(poor), serde_json::json!({ "balance": "200" }));
     // The node has executed the requests of these calls without a connection to itself.
     assert_eq!(cluster.metric(1, "trivet_client_calls_total").await, 0.0);
     let short = buy("--key b --item tea:2");

@@ -56,7 +56,8 @@ async fn a_job_is_delivered_until_the_holder_of_its_newest_token_acknowledges_it
         assert_eq!(state(queue.ack(&second.receipt()).await), Ok(State::Done));
     }
     assert_eq!(state(queue.cancel("k").await), Err(Reason::PreconditionFailed));
-    assert_eq!((queue.put(NewJob::new("k", "again")).await, queue.is_empty().await), (Ok(false), Ok(true)));
+    assert_eq!((queue.put(NewJob::new("k", "body")).await, queue.is_empty().await), (Ok(false), Ok(true)));
+    assert_eq!(queue.put(NewJob::new("k", "again")).await.map_err(|error| error.reason), Err(Reason::KeyTaken));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -217,7 +218,9 @@ async fn the_command_line_runs_a_command_for_each_job() {
     for line in ["good hello", "bad x --attempts 2", "slow x --attempts 1"] {
         assert!(run(&format!("queue put q {line}")).ok().starts_with("added job"));
     }
-    assert_eq!(run("queue put q good other -o json").json()["created"], false);
+    assert_eq!(run("queue put q good hello -o json").json()["created"], false);
+    let other = run("queue put q good other");
+    assert!(other.code == 1 && other.err.contains("KEY_TAKEN"), "{other:?}");
     let script = r#"case $TRIVET_JOB_KEY in bad) exit 9;; slow) sleep 600;; esac; echo "$TRIVET_JOB_ATTEMPT $(cat)""#;
     let line =
         ["queue", "work", "q", "--until-empty", "--retry-after", "1ms", "--timeout", "3s", "--", "sh", "-c", script];

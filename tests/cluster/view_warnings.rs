@@ -1,6 +1,7 @@
 //! The node's answers contain the warnings about a view, so that every client gets them.
 
-use trivet_wire::admin::{NewView, ViewDetails};
+use trivet_base::types::{Error, Reason};
+use trivet_wire::admin::{NewTable, NewView, ViewDetails};
 use trivet_wire::proto::v1::ViewInfo;
 
 use crate::harness::{Cluster, eventually};
@@ -47,6 +48,13 @@ async fn the_node_warns_of_a_view_and_compares_its_definition() {
     assert_warns(planned.expect("valid"), &["1 bad document", "did you mean user?", "loses rows"]);
 
     assert_eq!(admin.view_difference("v", &definition.replace("shards = 1", "")).await, Ok(None));
+    let reason = |error: Error| error.reason;
+    let exists = Err(Reason::TableExists);
+    assert_eq!(admin.ensure_view(NewView::of(&definition)).await, Ok(Vec::new()));
+    assert_eq!(admin.ensure_view(NewView::of(&misspelt)).await.map(drop).map_err(reason), exists);
+    let longer = NewView { history_ms: Some(7_200_000), ..NewView::of(&definition) };
+    assert_eq!(admin.ensure_view(longer).await.map(drop).map_err(reason), exists);
+    assert_eq!(admin.ensure_table(NewTable::hash("v", 1), None).await.map_err(reason), exists);
     let difference = admin.view_difference("", &misspelt).await.expect("compared").expect("a difference");
     assert!(difference.contains(r#"sources[0].partition_by is "user", not "usr""#), "{difference}");
 }

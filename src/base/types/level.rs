@@ -19,6 +19,8 @@ impl Level {
     pub const FIRST: Level = Level(0);
     /// From this level on, views give the results of SQL.
     pub const SQL_RESULTS: Level = Level(6);
+    /// From this level on, a refused checkout is an error over gRPC.
+    pub const CHECKOUT_ERRORS: Level = Level(6);
     /// The level of the previous release, and the oldest one at which this build serves.
     pub const PREVIOUS: Level = Level(5);
     /// The newest level that this build knows. New clusters begin with it.

@@ -59,7 +59,8 @@ pub struct Delivery {
 
 /// Adds a job, once for each key. The first job creates the queue.
 ///
-/// The queue remembers a key until a day after its job has ended, so you can repeat this command safely.
+/// The queue remembers a key until a day after its job has ended, so you can repeat this command safely. A known key
+/// with another body is an error.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
     after_help = "Examples:\n  trivet queue put mails o-17 '{\"to\": 42}'\n  trivet queue put unpaid o-17 --after 30m\n  trivet queue put mails reset-42 --priority 5"

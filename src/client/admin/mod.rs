@@ -233,7 +233,12 @@ impl Admin {
     /// Says in a sentence how a view differs from a definition in TOML or JSON. The definition's name, its layout and
     /// `shards` do not count. `None` if they are the same.
     pub async fn view_difference(&self, name: &str, definition: &str) -> Result<Option<String>> {
-        self.ask(None, |node, until| async move { node.view_difference(name, definition, until).await }).await
+        Ok(self.compare_view(name, definition).await?.1)
+    }
+
+    /// Like [`Admin::view_difference`], and also returns the view.
+    pub(crate) async fn compare_view(&self, name: &str, definition: &str) -> Result<(ViewDetails, Option<String>)> {
+        self.ask(None, |node, until| async move { node.compare_view(name, definition, until).await }).await
     }
 
     /// Creates a view. Returns when every shard has a leader and this client knows the view. The view then applies the

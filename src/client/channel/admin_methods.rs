@@ -228,11 +228,17 @@ impl Connection {
         self.send(request, CallKind::Read, deadline).await?.try_into()
     }
 
-    /// Compares a view with a definition; see `Admin::view_difference`.
-    pub async fn view_difference(&self, name: &str, definition: &str, deadline: Instant) -> Result<Option<String>> {
+    /// Returns a view, and how it differs from a definition; see `Admin::view_difference`.
+    pub async fn compare_view(
+        &self,
+        name: &str,
+        definition: &str,
+        deadline: Instant,
+    ) -> Result<(ViewDetails, Option<String>)> {
         let request = v1::DescribeViewRequest { name: name.to_owned(), compare_with: definition.to_owned() };
         let answer = self.send(request, CallKind::Read, deadline).await?;
-        Ok(answer.difference.filter(|difference| !difference.is_empty()))
+        let difference = answer.difference.clone().filter(|difference| !difference.is_empty());
+        Ok((answer.try_into()?, difference))
     }
 
     /// Returns all views.

@@ -66,6 +66,7 @@ pub struct CheckoutJob {
 
 /// The response to a checkout. Only `Ordered` can have changed anything.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[must_use = "the checkout may have been refused"]
 pub enum CheckedOut {
     /// The order exists, and has taken its stock once.
     Ordered(Box<Created>),

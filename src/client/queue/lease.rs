@@ -47,6 +47,7 @@ pub struct Lease {
 
 /// The result of [`Leases::acquire`].
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[must_use = "another caller may hold the lease"]
 pub enum Acquired {
     /// The caller holds the lease.
     Granted(Lease),

@@ -124,6 +124,9 @@ pub(super) struct JobSummary {
     error: String,
     #[serde(default, skip_serializing_if = "is_zero")]
     priority: u32,
+    /// The CRC-32 of the body that a done or cancelled job had. Missing if a client up to version 0.6.0 has ended it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    body_crc: Option<u32>,
 }
 
 fn is_zero(number: &u32) -> bool {
@@ -164,12 +167,23 @@ fn priority_key(job: &Job) -> Option<Bytes> {
 
 /// Splits a job's row into summary and body. The job keeps the row, whose version its next step tests.
 pub(super) fn decode(key: &str, row: Versioned) -> Result<Job> {
-    let end = row.value.iter().position(|byte| *byte == b'\n').ok_or_else(|| foreign(&job_key(key)))?;
-    let JobSummary { state, due_ms, attempts, attempts_max, token, error, priority, .. } =
-        from_json(&job_key(key), &row.value[..end])?;
+    let (JobSummary { state, due_ms, attempts, attempts_max, token, error, priority, .. }, body) = split(key, &row)?;
     let token = token.unwrap_or(if state == State::Leased { row.timestamp.0 } else { 0 });
-    let body = row.value.slice(end + 1..);
     Ok(Job { key: key.to_owned(), body, state, due_ms, attempts, attempts_max, error, token, priority, row: Some(row) })
+}
+
+/// Whether the job in a row is known to have been put with another body than this one.
+pub(super) fn has_other_body(key: &str, row: &Versioned, body: &[u8]) -> Result<bool> {
+    let (summary, stored) = split(key, row)?;
+    if summary.state.is_final() {
+        return Ok(summary.body_crc.is_some_and(|crc| crc != crc32fast::hash(body)));
+    }
+    Ok(stored != body)
+}
+
+fn split(key: &str, row: &Versioned) -> Result<(JobSummary, Bytes)> {
+    let end = row.value.iter().position(|byte| *byte == b'\n').ok_or_else(|| foreign(&job_key(key)))?;
+    Ok((from_json(&job_key(key), &row.value[..end])?, row.value.slice(end + 1..)))
 }
 
 /// The job in a row of a queue's table. `None` for all other rows.
@@ -185,7 +199,9 @@ pub(super) fn step(write: &mut Write, old: Option<&Job>, new: &Job) -> Bytes {
     let bytes = new.body.len() as u32;
     let token = Some(new.token).filter(|token| *token != 0);
     let error = new.error.clone();
-    let summary = to_json(&JobSummary { state, due_ms, attempts, attempts_max, bytes, token, error, priority });
+    let body_crc = old.filter(|_| state.is_final()).map(|old| crc32fast::hash(&old.body));
+    let summary =
+        to_json(&JobSummary { state, due_ms, attempts, attempts_max, bytes, token, error, priority, body_crc });
     let value = Bytes::from([&summary[..], b"\n", &new.body].concat());
 
     let ttl_ms = state.is_final().then_some(DONE_KEPT.as_millis() as u64);
@@ -249,6 +265,25 @@ mod tests {
         assert_eq!(value, format!("{summary}\na\nb"));
         let read = decode("123456789", Versioned { timestamp: Timestamp(77), value, expires_ms: None }).expect("a job");
         assert_eq!((read.token, &read.body[..]), (77, &b"a\nb"[..]));
+    }
+
+    #[test]
+    fn another_body_is_recognized_also_after_the_job_has_ended() {
+        let row = |value| Versioned { timestamp: Timestamp(77), value, expires_ms: None };
+        let differs = |value: Bytes| {
+            ["first", "other", ""].map(|body| has_other_body("k", &row(value.clone()), body.as_bytes()).expect("a job"))
+        };
+        let waiting = NewJob::new("k", "first").checked(0).expect("valid");
+
+        assert_eq!(differs(step(&mut Write::default(), None, &waiting)), [false, true, true]);
+        for state in [State::Done, State::Cancelled] {
+            let ended = step(&mut Write::default(), Some(&waiting), &waiting.ended(state, 1));
+            assert_eq!(differs(ended), [false, true, true]);
+        }
+
+        // A retry must not fail because the row has no checksum.
+        let bare = "{\"state\":\"done\",\"due_ms\":1,\"attempts\":1,\"attempts_max\":16,\"bytes\":0}\n";
+        assert_eq!(differs(bare.into()), [false; 3]);
     }
 
     #[test]

@@ -25,11 +25,23 @@ enum JobWrite {
 }
 
 impl Queue {
-    /// Adds a job. Returns false and changes nothing if the queue already knows its key.
+    /// Adds a job. Returns false and changes nothing if the queue already knows its key with the same body. A queue
+    /// knows a key until a day after its job has ended.
+    ///
+    /// Errors: `KEY_TAKEN` if the queue knows the key with another body.
     pub async fn put(&self, new: NewJob) -> Result<bool> {
         let job = new.checked(self.now_ms())?;
         let written = self.rows.creating_for_job(|| self.write_new(None, &job).boxed()).await?;
-        Ok(matches!(written, JobWrite::Applied(_)))
+        match written {
+            JobWrite::Applied(_) => Ok(true),
+            JobWrite::Found(Some(row)) if rows::has_other_body(&job.key, &row, &job.body)? => {
+                let key = &job.key;
+                let text =
+                    format!("the queue knows the job {key:?} with another body: use a new key, or replace the job");
+                Err(Error::new(Reason::KeyTaken, text))
+            }
+            JobWrite::Found(_) => Ok(false),
+        }
     }
 
     /// Adds a job, also if the queue knows its key: the new job replaces a waiting, dead, cancelled or done one. So

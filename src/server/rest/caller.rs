@@ -15,6 +15,7 @@ use super::gateway::Gateway;
 use super::methods::{self, UnaryMethod};
 use super::plain_json::Dialect;
 use super::refusal::Refusal;
+use super::verdicts;
 use crate::service::inbound::Reservation;
 use crate::service::protections::CONDITION_HEADERS;
 use crate::service::{CallOrigin, FramedRequest, IdempotencyKey, ResponseMessages};
@@ -105,11 +106,12 @@ impl Caller {
         drop(memory);
 
         let answer = self.send(&method.path, request).await?.only().await?;
+        let status = verdicts::status(method.descriptor.output().full_name(), &answer)?;
         let json = method.print(answer, dialect).await?;
         self.gateway.services.admit_json(&method.path, json.len())?;
 
         let kind = [(header::CONTENT_TYPE, HeaderValue::from_static("application/json"))];
-        Ok((kind, json).into_response())
+        Ok((status, kind, json).into_response())
     }
 
     /// Like [`Caller::call`], without a search in the descriptors.

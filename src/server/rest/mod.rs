@@ -11,7 +11,8 @@
 //!   and `plain_json` is the form without base64.
 //! - `reads`, `writes` and `events`: rows with raw values, and their changes as server-sent events. They use no
 //!   reflection. `parameters`, `conditions` and `body` parse their requests, and `rows` writes their JSON.
-//! - `caching`: how long caches may keep a response. `refusal`: errors as responses.
+//! - `caching`: how long caches may keep a response. `refusal`: errors as responses. `verdicts`: the status of a gRPC
+//!   response that reports work as not done.
 //!
 //! Out of scope: connections, TLS and the check of the host name, which `ops` applies to the whole port.
 
@@ -31,6 +32,7 @@ mod reads;
 mod refusal;
 mod routes;
 mod rows;
+mod verdicts;
 mod writes;
 
 pub use caller::Caller;

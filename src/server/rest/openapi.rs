@@ -9,6 +9,7 @@ use serde_json::{Map, Value, json};
 use super::methods::{self, POOL, UnaryMethod};
 use super::parameters::{DIALECT, ParameterType};
 use super::routes::{ROUTES, Route, RouteAction};
+use super::verdicts;
 use crate::service::protections::takes_key;
 
 const JSON: &str = "application/json";
@@ -135,16 +136,22 @@ fn method_operation(method: &UnaryMethod) -> Value {
         |flag| json!({ "name": flag.name, "in": "query", "description": flag.about, "schema": { "type": "boolean" } }),
     );
 
+    let output = descriptor.output();
+    let mut responses =
+        json!({ "200": content("The response.", JSON, reference(output.full_name())), "default": failure() });
+    for verdict in verdicts::of(output.full_name()) {
+        let about = format!("{} A body with `reason` is an error with another cause.", verdict.about);
+        let either = json!({ "anyOf": [reference(output.full_name()), reference("Error")] });
+        responses[verdict.status.as_str()] = content(&about, JSON, either);
+    }
+
     json!({
         "operationId": format!("{}_{}", service.name(), descriptor.name()),
         "tags": [service.full_name()],
         "description": comment(&descriptor.parent_file(), descriptor.path()),
         "parameters": Vec::from_iter(takes_key(&method.path).then(key_header).into_iter().chain(call_headers()).chain(flags)),
         "requestBody": body(JSON, reference(descriptor.input().full_name())),
-        "responses": {
-            "200": content("The response.", JSON, reference(descriptor.output().full_name())),
-            "default": failure(),
-        },
+        "responses": responses,
     })
 }
 

@@ -69,6 +69,7 @@ mod mirror;
 mod orders;
 mod orders_expiry;
 mod orders_forwarding;
+mod orders_outcomes;
 mod orders_routes;
 mod outbound;
 mod parts;

@@ -3,7 +3,7 @@
 //! If a call is not completed in time, it may be half done. Repeating it with the same request id completes it.
 
 use tonic::{Request, Response, Status};
-use trivet_base::types::{Answer, Attempts, Error, Result};
+use trivet_base::types::{Answer, Attempts, Error, Level, Result};
 use trivet_client::orders::schema::{ORDERS, ORDERS_BY_USER, PRODUCTS, USER_STATS};
 use trivet_client::orders::{
     self, ArchiveParams, Checkout, EraseParams, ListParams, NewOrder, OwnFields, PageParams, ReadParams, ScanParams,
@@ -13,12 +13,17 @@ use trivet_wire::order_page::EncodedOrderPage;
 use trivet_wire::proto::orders::v1::{self, orders_server};
 use trivet_wire::{max_source_age, to_status};
 
-use super::deadline::Effect;
+use super::deadline::{self, Effect};
 use super::forwarded::ForwardedCall;
 use super::idempotency::{IdSource, key_beside_id, owner_of_key};
 use super::library::{AdmittedCall, Library};
 use super::metrics::Method;
 use super::orders_forwarding::{OrderChange, forward};
+use super::orders_outcomes::{Parts, refusal};
+
+/// A count or an erasure over HTTP begins further parts for this fraction of its timeout. The rest is left for the last
+/// part, so that the caller gets a token to continue with instead of a timeout.
+const PARTS_DIVISOR: u32 = 2;
 
 /// Runs the library of orders for callers in other languages.
 pub struct Orders(pub Library);
@@ -100,6 +105,20 @@ impl Orders {
         self.0.call(method, Effect::Change, metadata, extensions, answer).await
     }
 
+    /// A call over gRPC runs one part of a long task, and its client continues it.
+    fn parts<Q>(&self, request: &Request<Q>) -> Parts<'_> {
+        let clock = self.0.edge().clock();
+        let mut until = clock.now();
+        if is_over_http(request) {
+            until += deadline::granted(deadline::requested(request.metadata())) / PARTS_DIVISOR;
+        }
+        Parts { clock, until }
+    }
+
+    fn has_level(&self, level: Level) -> bool {
+        self.0.edge().entry_point().node().is_some_and(|(node, _)| node.directory().level().level >= level)
+    }
+
     /// Makes the `Idempotency-Key` of an HTTP call its request id. `name` is the path of that `field` in ProtoJSON.
     fn identify<Q>(
         &self,
@@ -124,6 +143,11 @@ impl Orders {
         self.0.edge().meters().failed(&error);
         Err(to_status(&error))
     }
+}
+
+/// Only the HTTP port gives its calls an [`IdSource`].
+fn is_over_http<Q>(request: &Request<Q>) -> bool {
+    request.extensions().get::<IdSource>().is_some()
 }
 
 #[tonic::async_trait]
@@ -165,7 +189,13 @@ impl orders_server::Orders for Orders {
         self.identify(&mut request, "order.requestId", |message| Some(&mut message.order.as_mut()?.request_id))?;
         let work = async |orders: orders::Orders, checkout: Checkout| orders.checkout(&checkout).await;
         let place = (ORDERS, request.get_ref().order.as_ref().map(|order| order.business_key.clone()));
-        self.call(Method::Checkout, Effect::Change, place, request, work).await
+        let is_over_grpc = !is_over_http(&request);
+
+        let response = self.call(Method::Checkout, Effect::Change, place, request, work).await?;
+        match refusal(Response::get_ref(&response)) {
+            Some(status) if is_over_grpc && self.has_level(Level::CHECKOUT_ERRORS) => Err(status),
+            _ => Ok(response),
+        }
     }
 
     async fn transition(
@@ -233,7 +263,8 @@ impl orders_server::Orders for Orders {
         &self,
         request: Request<v1::CountOrdersRequest>,
     ) -> Result<Response<v1::CountOrdersResponse>, Status> {
-        let work = async |orders: orders::Orders, params: ScanParams| orders.count_part(&params).await;
+        let parts = self.parts(&request);
+        let work = move |orders: orders::Orders, params: ScanParams| async move { parts.count(&orders, params).await };
         self.call(Method::CountOrders, Effect::None, (ORDERS, None), request, work).await
     }
 
@@ -254,7 +285,8 @@ impl orders_server::Orders for Orders {
     ) -> Result<Response<v1::EraseUserResponse>, Status> {
         // The slow log must not keep the id of the user.
         let effect = if request.get_ref().dry_run { Effect::None } else { Effect::Change };
-        let work = async |orders: orders::Orders, params: EraseParams| orders.erase_part(&params).await;
+        let parts = self.parts(&request);
+        let work = move |orders: orders::Orders, params: EraseParams| async move { parts.erase(&orders, params).await };
         self.call(Method::EraseUser, effect, (ORDERS, None), request, work).await
     }
 

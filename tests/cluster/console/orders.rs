@@ -162,7 +162,7 @@ async fn only_a_click_reads_or_counts(browser: &Browser) {
 
 /// These responses need a huge shop, so the test supplies them.
 async fn a_long_scan_names_the_next_step(browser: &Browser) {
-    let unfinished = json!([200, { "pageToken": "AAAA" }]);
+    let unfinished = json!([409, { "pageToken": "AAAA" }]);
     reply(browser, "CountOrders", json!(vec![&unfinished; 64])).await;
     browser.click(".count").await;
     browser.shows("[role=alert]", "run trivet order list --count").await;

@@ -106,7 +106,10 @@ async fn requests_from_the_openapi_schemas_never_give_an_internal_error() {
             let replies = requests.iter().map(|(request, body)| ask(port, request, &headers, body.as_bytes()));
             for (reply, request) in futures::future::join_all(replies).await.into_iter().zip(&requests) {
                 served += usize::from(reply.status < 300);
-                if reply.status == 500 || (reply.status >= 400 && !reply.json()["reason"].is_string()) {
+                // The document lists the statuses whose body can be the response of the method.
+                let listed = &document["paths"][path][verb.to_lowercase()]["responses"][reply.status.to_string()];
+                let is_error = reply.status >= 400 && listed.is_null();
+                if reply.status == 500 || (is_error && !reply.json()["reason"].is_string()) {
                     wrong.push(format!("seed {seed}: {request:?}: {}", reply.text()));
                 }
             }

@@ -12,6 +12,7 @@ mod protections;
 mod rows;
 mod speed;
 mod uploads;
+mod verdicts;
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 

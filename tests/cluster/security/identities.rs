@@ -140,7 +140,7 @@ async fn a_waiting_call_returns_nothing_that_was_written_after_its_token_was_rev
     let after = owner.table("t").put("k", "old").await.expect("written").body.timestamp.0;
     owner.queue("q").expect("a name").put(NewJob::new("first", "old")).await.expect("put");
     let channel = cluster.channel(1, &cluster.token("app", "admin")).await;
-    owner.leases().acquire("l", "owner", Duration::from_secs(600), Duration::ZERO).await.expect("free");
+    let _ = owner.leases().acquire("l", "owner", Duration::from_secs(600), Duration::ZERO).await.expect("free");
     let mut leases = LeasesClient::new(channel.clone());
     let acquire = AcquireRequest { name: "l".into(), holder: "app".into(), ..Default::default() };
     assert!(!leases.acquire(acquire.clone()).await.expect("allowed").into_inner().granted);

@@ -12,7 +12,7 @@ import clock
 from catalog import Catalog, Entry
 from clock import HOUR, Window
 from day import Day, Skip, Step, expect, may, must, option, pick
-from shell import Answer, Fault, Variable
+from shell import Answer, Fault, Variable, help_of
 
 NAMES = ("mails", "bills")
 KEYS = ("j1", "j2", "j3", "j4")
@@ -124,7 +124,7 @@ def draw_queue(day: Day, random: Random) -> str:
 
 @dataclass(frozen=True)
 class PutJob(Step):
-    """Adds a job, unless the queue knows its key."""
+    """Adds a job, unless the queue knows its key. A known key with another body is refused."""
 
     queue: str
     key: str
@@ -145,7 +145,15 @@ class PutJob(Step):
         queue = find(day, self.queue) or Queue()
         words = ["queue", "put", self.queue, self.key, str(self.body), "--attempts", str(self.attempts)]
         words += option("--priority", self.priority)
-        answer = day.demand(*words, *option("--after", self.after_ms and clock.duration(self.after_ms)))
+        words += option("--after", self.after_ms and clock.duration(self.after_ms))
+
+        known = queue.jobs.get(self.key)
+        # The previous release compares no bodies, and stores no checksum of a job that it ends.
+        compares = "another body" in " ".join(help_of(day.shell.binary, "queue put").split())
+        refusal = must if compares and known and known.state not in ("done", "cancelled") else may
+        answer = day.attempt(words, refusal(known and known.body != self.body, "the job has another body", "KEY_TAKEN"))
+        if not answer:
+            return False
         expect(answer.json()["created"], self.key not in queue.jobs, "`queue put` misjudges whether it knows the key")
         due = answer.window.later(self.after_ms) if self.after_ms else None
         queue.jobs.setdefault(self.key, Job(self.body, self.attempts, due, self.priority))

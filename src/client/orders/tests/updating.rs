@@ -135,7 +135,7 @@ async fn totals_count_credit_notes_or_say_that_they_are_unknown() {
 #[tokio::test(start_paused = true)]
 async fn the_nodes_take_over_no_backlog_of_timeouts() {
     let store = Store::shop([3, 1, 2_000]).await;
-    store.checkout(&checkout("r", "cart", &[("a", 1)])).await.expect("ordered");
+    assert!(matches!(store.checkout(&checkout("r", "cart", &[("a", 1)])).await, Ok(CheckedOut::Ordered(_))));
     store.pass_ms(86_400_000);
     refused(store.orders.expire_on_nodes(true).await, Reason::PreconditionFailed);
 

@@ -23,6 +23,8 @@ class MockNode(grpc.GenericRpcHandler):
         """Whether it also refuses `Topology`."""
         self.calls: list[str] = []
         """The name of each call, or its key if it is a read."""
+        self.responses: dict[str, bytes] = {}
+        """The encoded responses of the unary methods that it serves, by name."""
         self.release = threading.Event()
         """Lets the node answer the reads of the key `held`."""
         # By default, the server would end a connection because of the client's pings.
@@ -60,6 +62,8 @@ class MockNode(grpc.GenericRpcHandler):
         elif answer := self._get(kv.GetRequest.FromString(request)):
             return answer.SerializeToString()
 
+        if name in self.responses:
+            return self.responses[name]
         if name == "Check":
             return NOT_SERVING
         if name == "List" or (name == "Topology" and not self.is_starting):

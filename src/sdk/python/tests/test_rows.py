@@ -296,7 +296,8 @@ def test_views_are_read_by_value(db, table, name):
     with pytest.raises(trivet.AlreadyExists):
         db.create_view(definition)
     toml = f'name = "{view.name}"\nkind = "rekeyed"\nshards = 1\n[[sources]]\ntable = "{name}"\npartition_by = "at"'
-    assert db.create_view(toml, exist_ok=True).lookup(3).all() == []
+    with pytest.raises(trivet.AlreadyExists):
+        db.create_view(toml, exist_ok=True)
     assert len(db.create_view(toml, replace=True).lookup(3).all()) == 1
     info = db.describe_view(view.name)
     assert (info.state, info.sources, info.definition["kind"]) == ("ready", [name], "rekeyed")
@@ -306,7 +307,7 @@ def test_tables_are_created_described_and_dropped(db, name):
     db.create_table(name, shards=2, history=120, default_ttl=60)
     info = db.describe_table(name)
     assert (info.partitioning, info.shards, info.history, info.default_ttl, info.is_view) == ("hash", 2, 120, 60, False)
-    assert info in db.tables() and db.create_table(name, exist_ok=True).name == name
+    assert info in db.tables() and db.create_table(name, default_ttl=60, exist_ok=True).name == name
     with pytest.raises(trivet.AlreadyExists):
         db.create_table(name)
     assert db.alter_table(name, history=240, default_ttl=0) == dataclasses.replace(info, history=240, default_ttl=None)
@@ -443,16 +444,15 @@ def test_zero_and_empty_bounds_select_nothing(db, name):
     assert [old.json for old in table.history("k", cursor=table.history("k", limit=1).page().cursor)] == [1]
 
 
-def test_exist_ok_warns_of_other_settings(db, name, caplog):
+def test_exist_ok_raises_for_other_settings(db, name):
     for _ in range(2):
         db.create_table(name, default_ttl=60, history=120, exist_ok=True)
     db.create_table(name, default_ttl=60, exist_ok=True)
-    assert name not in caplog.text
-    db.create_table(name, "range", exist_ok=True)
-    assert "partitioning is 'hash', not 'range'; default_ttl is 60.0, not None" in caplog.text
+    with pytest.raises(trivet.AlreadyExists, match="partitioning is 'hash', not 'range'; default_ttl is 60.0, not None"):
+        db.create_table(name, "range", exist_ok=True)
 
 
-def test_a_view_warns_of_another_definition_and_of_bad_documents(db, table, name, caplog):
+def test_a_view_refuses_another_definition_and_warns_of_bad_documents(db, table, name, caplog):
     table.put("sale", {"user": "ana"})
     source = {"table": name, "partition_by": "user"}
     definition = {"name": f"{name}_view", "kind": "rekeyed", "shards": 1, "sources": [source]}
@@ -461,11 +461,13 @@ def test_a_view_warns_of_another_definition_and_of_bad_documents(db, table, name
     assert view.name not in caplog.text and db.describe_table(view.name).history == 120
     assert view.get("ana") is view.get("ben") is None and caplog.text.count("tag in braces") == 1
 
+    with pytest.raises(trivet.AlreadyExists, match="history"):
+        db.create_view(definition, exist_ok=True, history=180)
     source["partition_by"] = "buyer"
-    for way in ("exist_ok", "replace"):
-        caplog.clear()
-        db.create_view(definition, **{way: True})
-        assert "buyer" in caplog.text
+    with pytest.raises(trivet.AlreadyExists, match="buyer"):
+        db.create_view(definition, exist_ok=True)
+    db.create_view(definition, replace=True)
+    assert "buyer" in caplog.text
     info = db.describe_view(view.name)
     assert info.warnings and [bad.key for bad in info.documents.unfit] == [b"sale"]
     assert view.name in [listed.name for listed in db.views()]

@@ -1,6 +1,7 @@
 """Watches, orders, queues, leases and rules."""
 
 import asyncio
+import contextlib
 import sys
 import threading
 import time
@@ -11,8 +12,10 @@ from types import SimpleNamespace
 
 import pytest
 from conftest import TIMEOUT, eventually
+from mock_node import MockNode
 
 import trivet
+from trivet._proto import orders as messages
 
 
 def test_a_watch_sees_the_later_writes_of_its_client(table):
@@ -110,6 +113,20 @@ def test_an_order_has_named_steps_refunds_later_fields_and_credit_notes(db, shop
     assert (note.credit, stats.spent, stats.credited, stats.net) == (10, Decimal("9.90"), 10, Decimal("-0.10"))
 
 
+def test_a_checkout_that_is_refused_in_its_response_raises_the_same_errors(connect):
+    cart = {"key": "cart", "user": "ana", "amount": 5, "items": {"tea": 2}}
+    shortage = messages.Shortage(product_id="tea", wanted=2, available=1)
+    with contextlib.closing(MockNode()) as node:
+        db = connect(node.endpoint)
+        node.responses["Checkout"] = messages.CheckoutResponse(shortage=shortage).SerializeToString()
+        with pytest.raises(trivet.OutOfStock) as short:
+            db.orders.checkout(**cart)
+        node.responses["Checkout"] = messages.CheckoutResponse(low_balance=200).SerializeToString()
+        with pytest.raises(trivet.LowBalance) as low:
+            db.orders.checkout(**cart)
+    assert (short.value.product, short.value.wanted, short.value.available, low.value.balance) == ("tea", 2, 1, 200)
+
+
 def test_a_checkout_takes_everything_or_nothing(db, shop, name):
     db.table("product_stock").increment(name, 3)
     db.table("user_balances").increment(name, 1000)
@@ -126,7 +143,7 @@ def test_a_checkout_takes_everything_or_nothing(db, shop, name):
 
 def test_the_life_of_a_job(db, name):
     queue = db.queue(name)
-    assert queue.put("a", {"n": 1}, attempts=1) and not queue.put("a") and queue.put("later", delay=3600)
+    assert queue.put("a", {"n": 1}, attempts=1) and not queue.put("a", {"n": 1}) and queue.put("later", delay=3600)
     (job,) = queue.take(5, wait=TIMEOUT)
     assert queue.renew(job, 600).due > job.due and queue.take() == []
     assert queue.fail(job, "broken").state == "dead"
@@ -361,7 +378,9 @@ def test_a_job_is_replaced_unless_a_worker_has_it(db, name):
     queue = db.queue(name)
     assert queue.replace("k", "old", delay=3600).state == "waiting"
     queue.cancel("k")
-    assert not queue.put("k", "new") and queue.replace("k", "new", priority=2).priority == 2
+    with pytest.raises(trivet.AlreadyExists):
+        queue.put("k", "new")
+    assert not queue.put("k", "old") and queue.replace("k", "new", priority=2).priority == 2
     (job,) = queue.take(wait=TIMEOUT, lease=600)
     with pytest.raises(trivet.Conflict):
         queue.replace("k", "newer")
@@ -370,7 +389,7 @@ def test_a_job_is_replaced_unless_a_worker_has_it(db, name):
 
 def test_put_many_answers_in_the_order_of_the_jobs(db, name):
     queue = db.queue(name)
-    assert not queue.exists() and queue.put("7") and queue.exists()
+    assert not queue.exists() and queue.put("7", 7) and queue.exists()
     assert queue.put_many(trivet.NewJob(str(n), n, delay=600) for n in range(50)) == [n != 7 for n in range(50)]
     assert queue.counts().delayed == 49 and queue.get("49").json == 49 and queue.put_many([]) == []
     with pytest.raises(trivet.Invalid):

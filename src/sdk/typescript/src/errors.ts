@@ -63,12 +63,45 @@ export class Conflict extends TrivetError {
 
 /** An increment would take a counter beyond its bounds. */
 export class OutOfBounds extends Conflict {}
-/** The name of a table, or a business key, is in use. */
+/** The name of a table, a business key or the key of a job is in use. */
 export class AlreadyExists extends Conflict {}
 /** Another caller holds the lease. */
 export class LeaseBusy extends Conflict {}
 /** The lease of a lock or a job has ended while its holder worked. */
 export class LeaseLost extends Conflict {}
+
+/** A checkout has changed nothing, because too few pieces of a product are left. */
+export class OutOfStock extends Conflict {
+  readonly product: string;
+  readonly wanted: number;
+  readonly available: bigint;
+
+  constructor(product: string, wanted: number, available: bigint) {
+    super(
+      "PRECONDITION_FAILED",
+      "invalid",
+      `${product} is short: ${wanted} wanted, ${available} in stock; nothing has changed`,
+    );
+    this.product = product;
+    this.wanted = wanted;
+    this.available = available;
+  }
+}
+
+/** A checkout has changed nothing, because the user's balance is less than the debit. */
+export class LowBalance extends Conflict {
+  /** The balance in hundredths. */
+  readonly balance: bigint;
+
+  constructor(balance: bigint) {
+    super(
+      "PRECONDITION_FAILED",
+      "invalid",
+      `the balance of ${balance} hundredths is less than the debit; nothing has changed`,
+    );
+    this.balance = balance;
+  }
+}
 
 const REASONS_BY_KIND: Record<ErrorKind, string> = {
   invalid:

@@ -18,8 +18,10 @@ export {
   Invalid,
   LeaseBusy,
   LeaseLost,
+  LowBalance,
   NotFound,
   OutOfBounds,
+  OutOfStock,
   Overloaded,
   RateLimited,
   TrivetError,
@@ -29,18 +31,7 @@ export {
 } from "./errors.js";
 export type { CallClass, CallOptions, LevelOptions, ReadOptions } from "./options.js";
 export type { EraseOptions, Erasure } from "./orders/erasure.js";
-export {
-  type Item,
-  LowBalance,
-  type NewOrder,
-  type Order,
-  type OrderChange,
-  type OrderStatus,
-  OutOfStock,
-  type PlacedOrder,
-  type Step,
-  type StepRule,
-} from "./orders/order.js";
+export type { Item, NewOrder, Order, OrderChange, OrderStatus, PlacedOrder, Step, StepRule } from "./orders/order.js";
 export {
   type Checkout,
   type CurrencyTotals,

@@ -4,7 +4,7 @@
 
 import * as check from "./check.js";
 import { PARTITIONINGS, type TableInfo, tableOf, type ViewInfo, viewOf } from "./descriptions.js";
-import { failure, hasReason } from "./errors.js";
+import { failure, hasReason, required } from "./errors.js";
 import {
   type DescribeViewRequestInit,
   type TableInfo as TableMessage,
@@ -52,7 +52,10 @@ export interface CreateTableOptions extends TableSettings, CallOptions {
   splitPoints?: readonly Key[] | undefined;
   /** Range tables: keys that are equal up to this delimiter form a group, and can be in one batch. */
   groupDelimiter?: string | undefined;
-  /** Returns an existing table of this name as it is, instead of throwing `AlreadyExists`. Warns if it differs. */
+  /**
+   * Returns an existing table of this name. Still throws `AlreadyExists` if it differs in its partitioning, its default
+   * time to live, or another setting that the call names.
+   */
   existOk?: boolean | undefined;
 }
 
@@ -60,7 +63,7 @@ export interface CreateTableOptions extends TableSettings, CallOptions {
 export interface CreateViewOptions extends Pick<TableSettings, "replication" | "historyMs">, CallOptions {
   /** Builds the view beside the existing one of this name, which it replaces when it is ready. */
   replace?: boolean | undefined;
-  /** Returns an existing view of this name as it is, instead of throwing `AlreadyExists`. Warns if it differs. */
+  /** Returns an existing view of this name. Still throws `AlreadyExists` if its definition or a named setting differs. */
   existOk?: boolean | undefined;
   /** Whether to wait until the view is ready, within `timeoutMs`. The default is true. */
   wait?: boolean | undefined;
@@ -102,9 +105,12 @@ export abstract class Schema {
     }
 
     const existing = await this.core.unary(scope, TableService.Describe, named(name), { effect: "read" });
-    const found = differences(existing, options).join("; ");
-    if (found)
-      this.core.warn(new Error(`${name} exists and stays as it is, but ${found}: use alterTable or another name`));
+    if (existing.view) throw failure("TABLE_EXISTS", `${name} exists, but is a view: use another name`);
+    checkSettings(existing, {
+      ...settingsOf({ ...options, defaultTtlMs: options.defaultTtlMs ?? 0 }),
+      partitioning: options.partitioning ?? "hash",
+      groupDelimiter: options.groupDelimiter,
+    });
     return tableOf(existing);
   }
 
@@ -197,13 +203,15 @@ export abstract class Schema {
     };
 
     const keepsExisting = mayExist && request.replace !== true;
-    const first = await this.change(scope, ViewService.Create, request, keepsExisting).catch((error: unknown) => {
+    const first = await this.change(scope, ViewService.Create, request, keepsExisting).catch(async (error: unknown) => {
       if (!keepsExisting || !hasReason(error, "TABLE_EXISTS")) throw error;
-      return this.examineView(scope, { name, compareWith: request.definition });
+      const existing = await this.examineView(scope, { name, compareWith: request.definition });
+      if (existing.difference) throw failure("TABLE_EXISTS", existing.difference);
+      checkSettings(required(existing.table, "table"), settingsOf(options));
+      return existing;
     });
     let view = viewOf(first);
     const warn = (warning: string): void => this.core.warn(new Error(`the view ${view.name}: ${warning}`));
-    if (first.difference) warn(first.difference);
     first.warnings.forEach(warn);
 
     // A replacement is built under another name, and takes the name when it is ready.
@@ -283,22 +291,21 @@ function settingsOf(settings: TableSettings): TableSettings {
   };
 }
 
-/** Compares the kind and the default time to live, and the other settings that the caller names. */
-function differences(table: TableMessage, wanted: CreateTableOptions): string[] {
-  if (table.view) return ["it is a view"];
+/** Throws `AlreadyExists` if an existing table or view differs in one of these settings. */
+function checkSettings(
+  table: TableMessage,
+  desired: TableSettings & Pick<CreateTableOptions, "partitioning" | "groupDelimiter">,
+): void {
   const others = table.family.filter((name) => name !== table.name);
   const actual = {
     ...tableOf(table),
     replication: table.desiredReplication ?? table.replication,
     defaultTtlMs: table.defaultTtlMs ?? 0,
-    beside: others.find((name) => name === wanted.beside) ?? others[0],
+    beside: others.find((name) => name === desired.beside) ?? others[0],
   };
-  const desired = {
-    ...settingsOf({ ...wanted, defaultTtlMs: wanted.defaultTtlMs ?? 0 }),
-    partitioning: wanted.partitioning ?? "hash",
-    groupDelimiter: wanted.groupDelimiter,
-  };
-  return (Object.keys(desired) as (keyof typeof desired)[])
+  const found = (Object.keys(desired) as (keyof typeof desired)[])
     .filter((setting) => desired[setting] !== undefined && desired[setting] !== (actual[setting] ?? ""))
-    .map((setting) => `${setting} is ${actual[setting] ?? "not set"}, not ${String(desired[setting])}`);
+    .map((setting) => `${setting} is ${actual[setting] ?? "not set"}, not ${String(desired[setting])}`)
+    .join("; ");
+  if (found) throw failure("TABLE_EXISTS", `${table.name} exists, but ${found}: use alterTable or another name`);
 }

@@ -32,12 +32,13 @@ test("a row can be permanent in a table with a default time to live", async () =
     deepEqual([row?.json, row?.expiresMs], [2, undefined]);
 });
 
-test("existOk warns of another table", async (t) => {
-  const { remote, warnings } = warnedClient(t);
+test("existOk throws for another table", async (t) => {
+  const { remote } = warnedClient(t);
   await remote.createTable(table.name, { existOk: true, defaultTtlMs: HOUR_MS, replication: 3 });
-  equal(warnings.join(), "");
-  await remote.createTable(table.name, { existOk: true, partitioning: "range" });
-  match(warnings.join(), /defaultTtlMs is 3600000, not 0; partitioning is hash, not range/);
+  await rejects(remote.createTable(table.name, { existOk: true, partitioning: "range" }), {
+    name: "AlreadyExists",
+    message: /defaultTtlMs is 3600000, not 0; partitioning is hash, not range/,
+  });
   await remote.dropTable(unique("t"), { missingOk: true });
   await rejects(remote.dropTable(unique("t")), NotFound);
 });
@@ -61,8 +62,9 @@ test("bad documents and another definition of a view are reported", async (t) =>
   await until(async () => !(await remote.describeView(definition.name)).documents?.unfit.length);
   await remote.createView(JSON.stringify(definition), { existOk: true });
   equal(warnings.join(), "");
-  await remote.createView({ ...definition, sources: [{ ...source, where: "doc.paid" }] }, { existOk: true });
-  match(warnings.join(), /where/);
+  const changed = { ...definition, sources: [{ ...source, where: "doc.paid" }] };
+  await rejects(remote.createView(changed, { existOk: true }), { name: "AlreadyExists", message: /where/ });
+  await rejects(remote.createView(definition, { existOk: true, historyMs: 2 * HOUR_MS }), { message: /historyMs/ });
 });
 
 test("an argument without its effect gives one warning", async (t) => {

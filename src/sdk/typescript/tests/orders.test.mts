@@ -36,6 +36,19 @@ test("an order is packed, refunded in part and credited, and JSON.stringify take
     equal((JSON.parse(JSON.stringify(each)) as { version: string }).version, String(each.version));
 });
 
+test("a checkout that is refused in its response throws the same errors", async (t) => {
+  const mock = await Mock.start(t, () => ({}));
+  const responses = [{ shortage: { productId: "tea", wanted: 2, available: 1 } }, { lowBalance: 200 }];
+  mock.serve("trivet.orders.v1.Orders", "Checkout", (_: unknown, send: sendUnaryData<object>) => {
+    send(null, responses.shift());
+  });
+
+  const { remote } = warnedClient(t, mock.address);
+  const checkout = { key: "cart", user: "ana", amount: "5", items: [{ product: "tea", quantity: 2 }] };
+  await rejects(remote.orders.checkout(checkout), { name: "OutOfStock", product: "tea", wanted: 2, available: 1n });
+  await rejects(remote.orders.checkout(checkout), { name: "LowBalance", balance: 200n });
+});
+
 test("a count and an export follow their tokens through empty parts", async (t) => {
   const mock = await Mock.start(t, () => ({}));
   const serve = (method: string, last: object): void => {

@@ -14,7 +14,8 @@ import { client, db, ENDPOINT, gate, Proxy, range, TIMEOUT_MS, unique, until } f
 test("a job is taken, failed, revived and acknowledged", async () => {
   const queue = db.queue<{ to: number }>(unique("q"));
   await rejects(queue.take(), NotFound);
-  deepEqual([await queue.put("a", { to: 42 }, { attempts: 1 }), await queue.put("a", { to: 0 })], [true, false]);
+  deepEqual([await queue.put("a", { to: 42 }, { attempts: 1 }), await queue.put("a", { to: 42 })], [true, false]);
+  await rejects(queue.put("a", { to: 0 }), { name: "AlreadyExists", reason: "KEY_TAKEN" });
   const [job] = await queue.take({ waitMs: TIMEOUT_MS });
   ok(job);
   deepEqual([job.key, job.json, job.state, job.attempts], ["a", { to: 42 }, "leased", 1]);
@@ -154,7 +155,7 @@ test("a worker acknowledges a job with all digits of its token", async (t) => {
 
 test("many jobs are put, and a cancelled one is replaced", async () => {
   const queue = db.queue<number>(unique("q"));
-  deepEqual([await queue.exists(), await queue.put("j-3", 0), await queue.exists()], [false, true, true]);
+  deepEqual([await queue.exists(), await queue.put("j-3", 3), await queue.exists()], [false, true, true]);
   await queue.cancel("j-3");
   const added = await queue.putMany(range(100).map((body) => ({ key: `j-${body}`, body, delayMs: 3_600_000 })));
   deepEqual(

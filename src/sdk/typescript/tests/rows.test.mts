@@ -272,7 +272,7 @@ test("a table is created, altered, emptied and dropped", async () => {
   const [name, newName] = [unique("t"), unique("t")];
   const { id } = await db.createTable(name, { shards: 2, defaultTtlMs: 60_000 });
   await rejects(db.createTable(name), AlreadyExists);
-  const { shards, partitioning, defaultTtlMs } = await db.createTable(name, { existOk: true });
+  const { shards, partitioning, defaultTtlMs } = await db.createTable(name, { existOk: true, defaultTtlMs: 60_000 });
   deepEqual([shards, partitioning, defaultTtlMs], [2, "hash", 60_000]);
   await db.alterTable(name, { newName, historyMs: 120_000 });
   equal((await db.describeTable(newName)).historyMs, 120_000);

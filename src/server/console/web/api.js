@@ -5,7 +5,8 @@ const TIMEOUT_MS = 10000;
 // How long the node may work on a call.
 const CALL_DEADLINE_MS = 5000;
 
-// Sends a GET, or a POST if there is a body. Returns the JSON of the response. The error of a refusal has a `status`.
+// Sends a GET, or a POST if there is a body. Returns the JSON of the response. The error of a refusal has a `status`
+// and a `body`.
 export async function request(name, body) {
   const post = body && { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
   const response = await fetch(`../api/v1/${name}`, { ...post, cache: 'no-store', signal: AbortSignal.timeout(TIMEOUT_MS) });
@@ -24,5 +25,5 @@ async function answer(response) {
   if (response.ok) return response.json();
   const refusal = await response.json().catch(() => null);
   const message = refusal?.message ?? `the response has the status ${response.status}`;
-  throw Object.assign(new Error(message), { status: response.status, reason: refusal?.reason });
+  throw Object.assign(new Error(message), { status: response.status, reason: refusal?.reason, body: refusal });
 }

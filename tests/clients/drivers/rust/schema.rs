@@ -17,9 +17,10 @@ pub async fn create_table(admin: &Admin, request: &Value) -> Result<Value> {
         if request["partitioning"] == "range" { NewTable::range(name, Vec::new()) } else { NewTable::hash(name, 0) };
     let ttl = duration(&request["default_ttl_ms"]);
     if request["exist_ok"] == true {
-        return Ok(json!({ "warnings": admin.ensure_table(table, ttl).await? }));
+        admin.ensure_table(table, ttl).await?;
+    } else {
+        admin.create_table_with_ttl(table, ttl).await?;
     }
-    admin.create_table_with_ttl(table, ttl).await?;
     Ok(json!({ "warnings": [] }))
 }
 

@@ -1,9 +1,16 @@
 """Compares the table or view that a caller wants with the existing one."""
 
 from trivet._proto import admin
+from trivet.errors import AlreadyExists
 
 
-def differences(wanted: admin.CreateTableRequest | admin.CreateViewRequest, found: admin.TableInfo) -> list[str]:
+def check_settings(wanted: admin.CreateTableRequest | admin.CreateViewRequest, found: admin.TableInfo) -> None:
+    """Raises `AlreadyExists` if the settings differ."""
+    if different := "; ".join(_differences(wanted, found)):
+        raise AlreadyExists(f"{found.name} exists, but {different}: use alter_table() or another name", "TABLE_EXISTS")
+
+
+def _differences(wanted: admin.CreateTableRequest | admin.CreateViewRequest, found: admin.TableInfo) -> list[str]:
     """The settings that differ. Shards do not count, because the cluster splits and merges them.
 
     The kind and the default time to live always count. Other settings count if the caller names them.

@@ -77,6 +77,20 @@ def error_of(reason: str, message: str, code: StatusCode | None = None, retry_af
     return error
 
 
+def out_of_stock(product: str, wanted: int, available: int) -> errors.OutOfStock:
+    """The exception for a checkout that wants too many pieces."""
+    error = errors.OutOfStock(f"{product} is short: {wanted} wanted, {available} in stock")
+    error.product, error.wanted, error.available = product, wanted, available
+    return error
+
+
+def low_balance(balance: int) -> errors.LowBalance:
+    """The exception for a checkout whose debit exceeds the balance."""
+    error = errors.LowBalance(f"the balance of {balance} hundredths is less than the debit")
+    error.balance = balance
+    return error
+
+
 def of_failure(failure: kv.Failure) -> Error:
     """The exception for the failure of a pipelined call."""
     pause = failure.retry_after_ms / 1000 if failure.HasField("retry_after_ms") else None
@@ -90,7 +104,9 @@ def of_status(code: StatusCode, message: str | None, trailers: Iterable[tuple[st
     if code == StatusCode.UNIMPLEMENTED:
         return errors.Unsupported(f"the node lacks this call; upgrade the cluster: {message}")
     if isinstance(reason, str) and reason:
-        return error_of(reason, message or "", code, _pause(details) if isinstance(details, bytes) else None)
+        status = details if isinstance(details, bytes) else b""
+        refusal = _refused_checkout(status) if reason == "PRECONDITION_FAILED" else None
+        return refusal or error_of(reason, message or "", code, _pause(status))
     # gRPC has no code for a call that found no connection. With any other text, the call counts as sent.
     unsent = code == StatusCode.UNAVAILABLE and (message or "").startswith("failed to connect to all addresses")
     return NoAnswer(message or code.name, timed_out=code == StatusCode.DEADLINE_EXCEEDED, sent=not unsent)
@@ -98,7 +114,7 @@ def of_status(code: StatusCode, message: str | None, trailers: Iterable[tuple[st
 
 def is_verdict(error: Error) -> bool:
     """Whether the shard itself refused a write. It would have returned the outcome of an earlier attempt instead."""
-    return error.reason in _VERDICTS
+    return error.reason in _VERDICTS or isinstance(error, errors.OutOfStock | errors.LowBalance)
 
 
 def is_temporary(error: Error) -> bool:
@@ -121,17 +137,35 @@ def is_unready(error: Error) -> bool:
     return error.reason in ("NO_QUORUM", "NOT_READY")
 
 
-def _pause(status: bytes) -> float | None:
-    """The pause that a `google.rpc.Status` asks for. Reading these few fields directly saves a dependency."""
+def _refused_checkout(status: bytes) -> Error | None:
+    """The exception for the `ErrorInfo` of a refused checkout."""
     try:
-        for number, packed in _fields(status):
-            detail = dict(_fields(packed)) if number == 3 else {}
-            if detail.get(1) == b"type.googleapis.com/google.rpc.RetryInfo":
-                delay = dict(_fields(dict(_fields(detail.get(2, b""))).get(1, b"")))
-                return int(delay.get(1, 0)) + int(delay.get(2, 0)) / 1e9
+        entries = [dict(_fields(entry)) for number, entry in _fields(_detail(status, b"ErrorInfo")) if number == 3]
+        found = {entry.get(1): entry.get(2, b"") for entry in entries}
+        if isinstance(product := found.get(b"product_id"), bytes):
+            return out_of_stock(product.decode(), int(found[b"wanted"]), int(found[b"available"]))
+        return low_balance(int(found[b"balance"])) if b"balance" in found else None
+    except (LookupError, TypeError, ValueError):
+        return None
+
+
+def _pause(status: bytes) -> float | None:
+    """The pause that a `google.rpc.Status` asks for."""
+    try:
+        retry = dict(_fields(_detail(status, b"RetryInfo")))
+        delay = dict(_fields(retry.get(1, b"")))
+        return int(delay.get(1, 0)) + int(delay.get(2, 0)) / 1e9 if retry else None
     except (IndexError, TypeError, ValueError):
         return None
-    return None
+
+
+def _detail(status: bytes, name: bytes) -> int | bytes:
+    """A detail of a `google.rpc.Status`, or an empty message. Reading these few fields directly saves a dependency."""
+    for number, packed in _fields(status):
+        detail = dict(_fields(packed)) if number == 3 else {}
+        if detail.get(1) == b"type.googleapis.com/google.rpc." + name:
+            return detail.get(2, b"")
+    return b""
 
 
 def _fields(message: int | bytes) -> Iterator[tuple[int, int | bytes]]:

@@ -9,7 +9,7 @@ from google.protobuf.message import Message
 
 from trivet._core import decode, inputs, methods, options
 from trivet._core.clock import monotonic, now_ms
-from trivet._core.definitions import differences
+from trivet._core.definitions import check_settings
 from trivet._core.documents import to_json
 from trivet._core.failures import is_temporary
 from trivet._core.inputs import Key, Seconds
@@ -182,8 +182,8 @@ class Client(Handle):
     ) -> Table:
         """Creates a table, and returns a handle to it.
 
-        `default_ttl` is the time to live of puts that name none. With `exist_ok`, an existing table stays as it is, and
-        a warning names the settings that differ.
+        `default_ttl` is the time to live of puts that name none. `exist_ok` accepts an existing table, but still raises
+        `AlreadyExists` if it differs in its partitioning, its `default_ttl`, or another setting that the call names.
 
         The table joins the family of the table `beside`. `owner` is the path of the field that names the owner of a
         document.
@@ -214,13 +214,8 @@ class Client(Handle):
 
     async def _compare_table(self, wanted: admin.CreateTableRequest) -> None:
         request = admin.DescribeTableRequest(name=wanted.name)
-        try:
-            found = await self._cores.current().call(methods.DESCRIBE_TABLE, request, self._origin)
-        except Error as error:
-            LOG.warning("the table %s exists, but its settings cannot be compared: %s", wanted.name, error)
-            return
-        if different := "; ".join(differences(wanted, found)):
-            LOG.warning("the table %s exists and stays as it is: %s; alter it or drop it", wanted.name, different)
+        found = await self._cores.current().call(methods.DESCRIBE_TABLE, request, self._origin)
+        check_settings(wanted, found)
 
     async def alter_table(
         self,
@@ -298,8 +293,8 @@ class Client(Handle):
     ) -> Table:
         """Creates a view from a dictionary, TOML or JSON, and returns a handle to it. Logs the warnings of the node.
 
-        With `exist_ok`, an existing view stays as it is, and a warning says how its definition differs. With `replace`,
-        the new view takes its place once it is ready.
+        `exist_ok` accepts an existing view, but still raises `AlreadyExists` if it differs in its definition or in a
+        setting that the call names. With `replace`, the new view takes its place once it is ready.
         Raises `Unavailable` if the view is still being built after `wait`; `None` does not wait.
         """
         text = to_json(definition) if isinstance(definition, Mapping) else inputs.text("definition", definition)
@@ -350,16 +345,10 @@ class Client(Handle):
         return await self._cores.current().call(methods.DESCRIBE_VIEW, request, self._origin)
 
     async def _compare_view(self, name: str, wanted: admin.CreateViewRequest) -> None:
-        try:
-            found = await self._describe_view(name, wanted.definition)
-        except Error as error:
-            LOG.warning("%s exists, but its definition cannot be compared: %s", name, error)
-            return
-
+        found = await self._describe_view(name, wanted.definition)
         if found.difference:
-            LOG.warning("view %s: %s", name, found.difference)
-        if different := "; ".join(differences(wanted, found.table)):
-            LOG.warning("the view %s exists and stays as it is: %s; use alter_table()", name, different)
+            raise AlreadyExists(found.difference, "TABLE_EXISTS")
+        check_settings(wanted, found.table)
 
     async def _wait_for_view(self, name: str, table_id: int | None, until: float) -> tuple[admin.ViewInfo | None, bool]:
         """Returns the newest description of the view with this id, and whether the view is ready."""

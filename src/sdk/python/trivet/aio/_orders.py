@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from datetime import datetime
 from functools import partial
 
-from trivet._core import decode, documents, inputs, methods, order_inputs, slots
+from trivet._core import decode, documents, failures, inputs, methods, order_inputs, slots
 from trivet._core.inputs import OMITTED, Money, Omitted, Seconds
 from trivet._core.order_inputs import Items
 from trivet._core.routing import Place
@@ -13,7 +13,7 @@ from trivet._proto import orders
 from trivet.aio._all_orders import PAGE_MAX, AllOrders
 from trivet.aio._core import Core
 from trivet.aio._pages import Pages
-from trivet.errors import Conflict, LowBalance, NotFound, OutOfStock
+from trivet.errors import Conflict, NotFound
 from trivet.results import Order, OrderStatus, Product, StepRule, UserStats
 
 
@@ -131,15 +131,12 @@ class Orders(AllOrders):
             core.forget([("user_balances", user.encode())])
         if answer.HasField("order"):
             return _placed(answer)
+
+        # Below feature level 6, a refusal is a response.
         if answer.HasField("shortage"):
-            short = answer.shortage
-            error = OutOfStock(f"{short.product_id} is short: {short.wanted} wanted, {short.available} in stock")
-            error.product, error.wanted, error.available = short.product_id, short.wanted, short.available
-            raise error
+            raise failures.out_of_stock(answer.shortage.product_id, answer.shortage.wanted, answer.shortage.available)
         if answer.HasField("low_balance"):
-            low = LowBalance(f"the balance of user {user} is less than {request.debit}")
-            low.balance = answer.low_balance
-            raise low
+            raise failures.low_balance(answer.low_balance)
         raise Conflict("the checkout was refused, and nothing has changed")
 
     async def transition(

@@ -44,8 +44,9 @@ class Queue(Handle):
     ) -> bool:
         """Adds a job. The body is encoded like the value of a row. Workers get priority 9 first, and 0 last.
 
-        Returns false if the queue already knew the key, which it does until a day after the job has ended. That can
-        also be the effect of this call's own first attempt. `replace` uses a key again.
+        The queue knows a key until a day after its job has ended. Until then, a put with the same body returns false,
+        which can also be the effect of this call's own first attempt. Another body raises `AlreadyExists`: use a new
+        key, or `replace`.
         """
         request = writes.job(self.name, key, body, delay, attempts, priority)
         return (await self._cores.current().call(methods.PUT_JOB, request, self._origin)).created

@@ -1,7 +1,6 @@
 // Orders as plain values. docs/build/orders.md describes their life.
 
 import * as check from "../check.js";
-import { Conflict } from "../errors.js";
 import type {
   CreateOrderRequestInit,
   Item as ItemMessage,
@@ -140,39 +139,6 @@ export interface Order {
 export interface PlacedOrder extends Order {
   /** Another request had already created the order with this business key. */
   readonly duplicate: boolean;
-}
-
-/** A checkout has changed nothing, because too few pieces of a product are left. */
-export class OutOfStock extends Conflict {
-  readonly product: string;
-  readonly wanted: number;
-  readonly available: bigint;
-
-  constructor(product: string, wanted: number, available: bigint) {
-    super(
-      "PRECONDITION_FAILED",
-      "invalid",
-      `${product} is short: ${wanted} wanted, ${available} in stock; nothing has changed`,
-    );
-    this.product = product;
-    this.wanted = wanted;
-    this.available = available;
-  }
-}
-
-/** A checkout has changed nothing, because the user's balance is less than the debit. */
-export class LowBalance extends Conflict {
-  /** The balance in hundredths. */
-  readonly balance: bigint;
-
-  constructor(balance: bigint) {
-    super(
-      "PRECONDITION_FAILED",
-      "invalid",
-      `the balance of ${balance} hundredths is less than the debit; nothing has changed`,
-    );
-    this.balance = balance;
-  }
 }
 
 /** @internal */

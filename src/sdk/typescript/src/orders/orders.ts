@@ -3,7 +3,7 @@
 import { randomUUID } from "node:crypto";
 
 import * as check from "../check.js";
-import { required } from "../errors.js";
+import { LowBalance, OutOfStock, required } from "../errors.js";
 import {
   type CreateOrderRequestInit,
   type CreateOrderResponse,
@@ -29,14 +29,12 @@ import { erase, type EraseOptions, type Erasure } from "./erasure.js";
 import { businessKey } from "./keys.js";
 import {
   fieldsJson,
-  LowBalance,
   money,
   type NewOrder,
   type Order,
   orderMessage,
   orderOf,
   type OrderStatus,
-  OutOfStock,
   type PlacedOrder,
   statusNumber,
   type StepRule,
@@ -219,11 +217,13 @@ export class Orders {
     const stock = { table: "product_stock", slot: slotOf(first) };
     const answer = this.call(scope, OrdersService.Checkout, request, { effect: "idempotent", place: stock });
     const response = await answer.catch((error: unknown) => {
-      forget();
+      // Attempts to buy a sold-out item must not keep its stock out of the cache.
+      if (!(error instanceof OutOfStock || error instanceof LowBalance)) forget();
       throw error;
     });
-    // Attempts to buy a sold-out item must not keep its stock out of the cache.
     if (response.order) forget();
+
+    // Below feature level 6, a refusal is a response.
     if (response.shortage)
       throw new OutOfStock(response.shortage.productId, response.shortage.wanted, response.shortage.available);
     if (response.lowBalance !== undefined) throw new LowBalance(response.lowBalance);

@@ -85,8 +85,9 @@ export class Queue<T = unknown> {
   }
 
   /**
-   * Adds a job, unless the queue knows its key, which it does until a day after the job has ended. Returns whether the
-   * job is new. After a lost answer, the result is false although this call has added the job.
+   * Adds a job, and returns whether it is new. After a lost answer, the result is false although this call has added
+   * the job. The queue knows a key until a day after its job has ended. Until then, another body throws
+   * `AlreadyExists`: use a new key, or `replace`.
    */
   async put(key: string, body: Value<T>, options?: JobOptions & CallOptions): Promise<boolean> {
     const scope = narrow(this.scope, options, [...CALL, ...JOB]);

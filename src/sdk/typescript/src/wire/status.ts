@@ -2,7 +2,7 @@
 
 import { status as Code, type StatusObject } from "@grpc/grpc-js";
 
-import { type ErrorKind, failure, type TrivetError } from "../errors.js";
+import { type ErrorKind, failure, LowBalance, OutOfStock, type TrivetError } from "../errors.js";
 import type { Failure } from "../generated/messages.js";
 import { EMPTY, Reader } from "./codec.js";
 
@@ -60,7 +60,8 @@ export function unanswered(reason: "NOT_READY" | "DEADLINE_EXCEEDED", why: strin
 
 /** The error of a unary call or a stream. */
 export function errorOfStatus(status: StatusObject, address: string, writes: boolean): TrivetError {
-  const { reason, retryAfterMs } = detailsOf(status);
+  const { reason, retryAfterMs, refusal } = detailsOf(status);
+  if (refusal) return answered(refusal);
   if (reason !== undefined) {
     const text =
       status.code === Code.UNIMPLEMENTED
@@ -77,21 +78,41 @@ export function errorOfStatus(status: StatusObject, address: string, writes: boo
   );
 }
 
-/** Reads the trailer `trivet-reason`, and the pause in the details. */
-export function detailsOf({ metadata }: StatusObject): { reason?: string; retryAfterMs?: number } {
-  const found: { reason?: string; retryAfterMs?: number } = { reason: metadata.get("trivet-reason")[0]?.toString() };
+interface Details {
+  reason?: string;
+  retryAfterMs?: number;
+  /** The error of a refused checkout. */
+  refusal?: TrivetError;
+}
+
+/** Reads the trailer `trivet-reason` and the details. */
+export function detailsOf({ metadata }: StatusObject): Details {
+  const found: Details = { reason: metadata.get("trivet-reason")[0]?.toString() };
   const [encoded] = metadata.get("grpc-status-details-bin");
   if (!Buffer.isBuffer(encoded)) return found;
   try {
     // A google.rpc.Status has its details in field 3, each as a type name (1) and a message (2).
     for (const detail of fields(encoded, 3)) {
-      if (field(detail, 1).toString().endsWith("/google.rpc.RetryInfo"))
-        found.retryAfterMs = milliseconds(field(field(detail, 2), 1));
+      const [type, message] = [field(detail, 1).toString(), field(detail, 2)];
+      if (type.endsWith("/google.rpc.RetryInfo")) found.retryAfterMs = milliseconds(field(message, 1));
+      if (type.endsWith("/google.rpc.ErrorInfo") && found.reason === "PRECONDITION_FAILED")
+        found.refusal = refusedCheckout(message);
     }
   } catch {
     // Malformed details count as missing.
   }
   return found;
+}
+
+/** Reads the metadata (3) of a google.rpc.ErrorInfo, whose entries have a name (1) and a value (2). */
+function refusedCheckout(info: Buffer): TrivetError | undefined {
+  const entries = new Map(fields(info, 3).map((entry) => [field(entry, 1).toString(), field(entry, 2).toString()]));
+  const [product, wanted, available, balance] = ["product_id", "wanted", "available", "balance"].map((name) =>
+    entries.get(name),
+  );
+  if (product !== undefined && wanted !== undefined && available !== undefined)
+    return new OutOfStock(product, Number(wanted), BigInt(available));
+  return balance === undefined ? undefined : new LowBalance(BigInt(balance));
 }
 
 function fields(message: Buffer, number: number): Buffer[] {

@@ -4,7 +4,7 @@ import { call } from '../api.js';
 import { h } from '../dom.js';
 import { count } from '../format.js';
 
-// Each call examines up to 160,000 rows.
+// Each call counts for half of its deadline.
 const CALLS_MAX = 64;
 
 // `counter` belongs to one load of the list. It has the `selection`, and gets `running`, and then `total` or `failure`.
@@ -23,13 +23,19 @@ export function countButton(counter, change) {
   return h('button.button.count', { type: 'button', 'aria-disabled': String(Boolean(counter.running)), onclick }, counter.running ? 'Counting…' : 'Count all');
 }
 
+// A call that has not finished the count fails, and its body has the token for the next one.
+function unfinished(failure) {
+  if (failure.body?.pageToken === undefined) throw failure;
+  return failure.body;
+}
+
 // Returns undefined if the user leaves the page before the end.
 async function countOrders(selection) {
   const { hash } = location;
   let pageToken;
   for (let calls = 0; calls < CALLS_MAX; calls += 1) {
     if (location.hash !== hash) return undefined;
-    const response = await call('orders.v1.Orders/CountOrders', { selection, pageToken });
+    const response = await call('orders.v1.Orders/CountOrders', { selection, pageToken }).catch(unfinished);
     if (response.count !== undefined) return Number(response.count);
     ({ pageToken } = response);
   }
