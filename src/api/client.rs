@@ -5,8 +5,9 @@
 /// See [`trivet_client`] for the full description.
 pub mod client {
     pub use trivet_client::{
-        AccessToken, Admin, Caching, ChangeGroup, Changes, Client, Committed, Counter, Followed, FollowedTransactions,
-        LoadError, Loaded, Options, ReadFrom, Refreshed, Scan, Session, Source, Table, Tls, TransactionsPage, Tx,
+        AccessToken, Admin, Caching, ChangeGroup, Changes, Client, Committed, Counter, Decided, Followed,
+        FollowedTransactions, LoadError, Loaded, Options, ReadFrom, Refreshed, Scan, Session, Source, Table, Tls,
+        TransactionsPage, Tx,
     };
 }
 

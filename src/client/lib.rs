@@ -57,6 +57,7 @@ mod caching;
 mod changes;
 mod channel;
 mod commit;
+mod decided;
 mod definitions;
 mod fallback;
 pub mod leftovers;
@@ -90,6 +91,7 @@ pub use changes::{Changes, Followed};
 #[cfg(test)]
 pub(crate) use channel::fake;
 pub use channel::{Caller, Connection};
+pub use decided::Decided;
 pub use options::{Options, ReadFrom};
 pub use session::Session;
 pub use table::Table;

@@ -775,7 +775,7 @@ async fn unary_calls_are_routed_and_retried_like_pipelined_ones() {
     let client = Client::connect(&endpoints(&all), options).await.expect("connected");
     for _ in 0..3 {
         client.table("t").put("k", "v").await.expect("written");
-        client.table("t").compare_and_swap("k", Test::Absent, None).await.expect("decided");
+        let _ = client.table("t").compare_and_swap("k", Test::Absent, None).await.expect("decided");
     }
     assert_eq!((first.seen().len(), second.seen().len()), (1, 6));
     assert!(all.iter().all(|node| node.messages().is_empty()), "no pipelined message");

@@ -85,7 +85,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let jobs = args.jobs.iter().map(job).collect();
     let checkout = Checkout { order, fields, debit, pay_within: args.pay_within, jobs };
 
-    let result = super::connect(global).await?.checkout(&checkout).await;
+    let result = super::connect(global).await?.checkout(&checkout).await.map(Answer::from);
     let Answer { header, body } = super::with_request(result, &checkout.order.request_id)?;
     let (cause, details) = match body {
         CheckedOut::Ordered(created) => return super::say_created(&Answer { header, body: *created }, global),

@@ -24,6 +24,7 @@ use super::read::Found;
 use super::returns::TakenStock;
 use super::schema::{ORDER_KEYS, ORDERS, PRODUCT_STOCK, TIMEOUTS};
 use super::{Amount, Orders, OwnFields, checkout_hint, keys};
+use crate::Decided;
 use crate::queue::{DELAY_MAX, NewJob, Queue};
 
 /// Default of [`Checkout::pay_within`].
@@ -128,11 +129,11 @@ impl Orders {
     ///
     /// Errors: those of [`Orders::create`]; `KEY_TAKEN` also if the business key has an order without a checkout or with
     /// another debit; `NOT_AN_INTEGER` if a stock or the balance is no integer.
-    pub async fn checkout(&self, checkout: &Checkout) -> Result<Answer<CheckedOut>> {
+    pub async fn checkout(&self, checkout: &Checkout) -> Result<Decided<CheckedOut>> {
         self.check_submission(&checkout.order, &checkout.fields)?;
         checkout.check()?;
         let orders = self.critical(&checkout.order.submission.user_id);
-        orders.check_out(checkout).await.map_err(checkout_hint)
+        orders.check_out(checkout).await.map(Decided::from).map_err(checkout_hint)
     }
 
     async fn check_out(&self, checkout: &Checkout) -> Result<Answer<CheckedOut>> {

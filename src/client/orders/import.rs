@@ -187,7 +187,7 @@ impl Orders {
         }
 
         // The reservation would lead submissions to an order that is not theirs.
-        self.table(ORDER_KEYS).compare_and_swap(key, Test::Value(value), None).await?;
+        let _ = self.table(ORDER_KEYS).compare_and_swap(key, Test::Value(value), None).await?;
         existing?;
         Err(Error::new(Reason::KeyTaken, format!("order {id} exists with another business key")))
     }

@@ -18,6 +18,7 @@ use trivet_base::types::{
     ScanBounds, ScanRequest, ShardId, Test, Timestamp, TraceParent, Versioned, Write,
 };
 
+use crate::Decided;
 use crate::fallback::Fallback;
 use crate::options::TIMEOUT_MAX;
 use crate::origin::CallOrigin;
@@ -288,8 +289,8 @@ impl Table {
     ///
     /// [`Outcome::applied`] says whether the value was changed. If it was, [`Outcome::integers`] holds the sum as its
     /// only element. Otherwise [`Outcome::observed`] holds the current value.
-    pub async fn increment_at_least(&self, key: impl Into<Bytes>, delta: i64, min: i64) -> Result<Answer<Outcome>> {
-        self.single(key.into(), Action::Add { delta, min: Some(min), max: None, ttl_ms: None }).await
+    pub async fn increment_at_least(&self, key: impl Into<Bytes>, delta: i64, min: i64) -> Result<Decided<Outcome>> {
+        self.single(key.into(), Action::Add { delta, min: Some(min), max: None, ttl_ms: None }).await.map(Decided::from)
     }
 
     /// If the key passes the test `expected`, sets it to `new`, or deletes it if `new` is `None`. [`Outcome::applied`]
@@ -299,7 +300,7 @@ impl Table {
         key: impl Into<Bytes>,
         expected: Test,
         new: Option<Bytes>,
-    ) -> Result<Answer<Outcome>> {
+    ) -> Result<Decided<Outcome>> {
         let action = match new {
             Some(value) => Action::Put { value, ttl_ms: None },
             None => Action::Delete,
@@ -314,7 +315,7 @@ impl Table {
         expected: Test,
         new: impl Into<Bytes>,
         ttl: Duration,
-    ) -> Result<Answer<Outcome>> {
+    ) -> Result<Decided<Outcome>> {
         self.swap(key.into(), expected, put_for(new.into(), ttl)).await
     }
 
@@ -446,9 +447,11 @@ impl Table {
         }
     }
 
-    async fn swap(&self, key: Bytes, expected: Test, action: Action) -> Result<Answer<Outcome>> {
+    async fn swap(&self, key: Bytes, expected: Test, action: Action) -> Result<Decided<Outcome>> {
         let conditions = vec![Condition { key: key.clone(), test: expected }];
-        self.batch(Write { request: None, conditions, operations: vec![Operation { key, action }] }).await
+        self.batch(Write { request: None, conditions, operations: vec![Operation { key, action }] })
+            .await
+            .map(Decided::from)
     }
 
     pub(super) async fn single(&self, key: Bytes, action: Action) -> Result<Answer<Outcome>> {

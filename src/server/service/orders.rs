@@ -187,7 +187,8 @@ impl orders_server::Orders for Orders {
         mut request: Request<v1::CheckoutRequest>,
     ) -> Result<Response<v1::CheckoutResponse>, Status> {
         self.identify(&mut request, "order.requestId", |message| Some(&mut message.order.as_mut()?.request_id))?;
-        let work = async |orders: orders::Orders, checkout: Checkout| orders.checkout(&checkout).await;
+        let work =
+            async |orders: orders::Orders, checkout: Checkout| orders.checkout(&checkout).await.map(Answer::from);
         let place = (ORDERS, request.get_ref().order.as_ref().map(|order| order.business_key.clone()));
         let is_over_grpc = !is_over_http(&request);
 
