@@ -1,4 +1,4 @@
-# A backup every night. It needs the secret trivet-backup with a token: see docs/operate/deploy.md.
+# A backup every night. It needs the secret trivet-backup with a token of the role backup: see docs/operate/deploy.md.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -28,7 +28,7 @@ spec:
             - name: backup
               image: trivet
               # The history is kept until the next run, so that it only has to store the changes. Backups are removed
-              # after 30 days, as soon as no newer one needs them. --users would need a token with the power of an admin.
+              # after 30 days, as soon as no newer one needs them.
               args: [backup, /var/backups/trivet/nightly, --hold, 25h, --keep, 30d, --token-file, /etc/trivet/backup/token]
               env:
                 - { name: TRIVET_ENDPOINTS, value: "trivet:7401" }

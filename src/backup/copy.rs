@@ -240,7 +240,7 @@ impl BackupRun<'_> {
 
         self.meter.note(&format!(
             "the history of {0} no longer reaches back to its last backup, so this backup contains all rows of {0}; back \
-             up more often, or use --hold",
+             up more often, or give a longer --hold",
             table.name
         ));
         table.continues = None;

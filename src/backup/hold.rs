@@ -1,4 +1,4 @@
-//! Asks the cluster to keep the history that a backup needs: while the backup runs, and with `--hold` until the next one.
+//! Asks the cluster to keep the history that a backup needs: while the backup runs, and until the next one.
 //!
 //! Without a hold, the history of a table ends after its window (`--history`). A backup that takes longer fails, and a
 //! backup that starts later contains all rows.
@@ -14,6 +14,8 @@ use crate::meter::Meter;
 use crate::place::Place;
 use crate::seal::checksum;
 
+/// How long the history is kept for the next backup without `--hold`: enough for a nightly job.
+const NEXT_HOLD_DEFAULT: Duration = Duration::from_secs(25 * 3_600);
 /// How long the hold of a running backup lasts after its last renewal.
 const RUNNING_HOLD: Duration = Duration::from_secs(15 * 60);
 /// How often a running backup renews its hold.
@@ -31,7 +33,9 @@ pub struct BackupHold<'a> {
     place: &'a Place,
     tables: Vec<String>,
     /// How long to keep the history for the next backup.
-    next: Option<Duration>,
+    next: Duration,
+    /// Whether a user has announced the next backup with `--hold`. The cluster then reports it if it is overdue.
+    awaits_next: bool,
 }
 
 impl<'a> BackupHold<'a> {
@@ -44,20 +48,20 @@ impl<'a> BackupHold<'a> {
         is_catalog_silent: bool,
     ) -> BackupHold<'a> {
         let admin = if is_catalog_silent { client.admin().within(SILENT_CATALOG_TIMEOUT) } else { client.admin() };
-        BackupHold { admin, place, tables, next }
+        let awaits_next = next.is_some_and(|next| !next.is_zero());
+        BackupHold { admin, place, tables, next: next.unwrap_or(NEXT_HOLD_DEFAULT), awaits_next }
     }
 
     async fn set(&self, place: &str, from: Timestamp, lasts: Duration) -> Result<(), Error> {
         let place = name_of(place);
         let tables = self.tables.clone();
-        // If the user wants a next backup and this one fails, the status of the cluster says that a backup is overdue.
-        let awaits_next = self.next.is_some();
+        let awaits_next = self.awaits_next;
         self.admin.hold_history(HistoryHold { place, tables, from, lasts, awaits_next }).await
     }
 
     /// How long the hold of the running backup lasts. If the backup fails, the next one can still continue the last.
     fn lasts(&self) -> Duration {
-        self.next.unwrap_or_default().max(RUNNING_HOLD)
+        self.next.max(RUNNING_HOLD)
     }
 
     /// Keeps the history from this version on while the backup runs. If the cluster cannot do that, the backup works
@@ -65,7 +69,7 @@ impl<'a> BackupHold<'a> {
     pub async fn begin(&self, from: Timestamp, meter: &Meter) {
         meter.set("waiting for the catalog to keep the history".to_owned());
         if let Err(error) = self.set(self.place.canonical(), from, self.lasts()).await
-            && self.next.is_some()
+            && !self.next.is_zero()
         {
             meter.note(&format!(
                 "the history is not kept for the next backup, which may therefore contain all rows: {}",
@@ -83,7 +87,7 @@ impl<'a> BackupHold<'a> {
     /// records the version for the metric of the last backup.
     pub async fn finish(&self, version: Timestamp) {
         // Without a hold, the next backup works too, but may contain all rows.
-        let _ = self.set(self.place.canonical(), version, self.next.unwrap_or_default()).await;
+        let _ = self.set(self.place.canonical(), version, self.next).await;
 
         let place = HoldRow::LAST_BACKUP.to_owned();
         let record = HistoryHold { place, tables: Vec::new(), from: version, lasts: REMEMBERED, awaits_next: false };

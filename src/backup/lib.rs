@@ -9,8 +9,10 @@
 //! - A backup exists completely or not at all: its manifest is written last. An interrupted run is continued by the next
 //!   one, at the same version.
 //! - A backup that succeeds can be restored: it checks the backups that it continues, and otherwise takes all rows.
+//! - All backups in a place have the same selection of tables and the same keys.
 //! - Every file has a checksum. A damaged backup affects only those that continue it.
-//! - A restore checks everything before it changes anything. It never writes to an existing table.
+//! - A restore checks everything before it changes anything. It never writes to an existing table, and asks
+//!   before it leaves out a part of the cluster.
 //!
 //! This crate is a client: it reads and writes the data itself. So nodes need no access to the backups, and
 //! clusters of any release can be backed up. It prints nothing, and takes time, randomness and tasks from `runtime`. So
@@ -32,17 +34,18 @@
 //! | `hold` | asks the cluster to keep the history that a backup needs |
 //! | `check` | checks the files on which a new backup relies |
 //! | `origin` | the version and the time of a backup, also on a mirror |
+//! | `habits` | the selection, the keys and the hold that a place remembers |
 //! | `take` | decides what a backup contains |
 //! | `copy` | copies the rows and changes |
-//! | `extras` | rules and users in a backup |
+//! | `extras` | rules, users, settings and links in a backup |
 //! | `progress` | what an unfinished backup contains |
 //! | `keep` | removes old backups |
 //! | `outage` | names the cause when the cluster cannot serve a backup |
 //! | `damage` | which backups survive damage, and which folders can go |
-//! | `restore` | creates tables, views, rules and users from backups |
+//! | `restore` | creates tables, views and these other parts from backups |
 //! | `verify` | checks the files of all backups |
 //!
-//! Not included: settings of the cluster and of its nodes. Rows get new versions when they are restored.
+//! Not included: the configuration of the nodes. Rows get new versions when they are restored.
 
 mod check;
 mod cipher;
@@ -51,6 +54,7 @@ mod copy;
 mod damage;
 mod error;
 mod extras;
+mod habits;
 mod hold;
 mod keep;
 mod listing;

@@ -67,6 +67,15 @@ pub struct Manifest {
     /// The fingerprints of the public keys with which the files are encrypted.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub keys: BTreeSet<String>,
+    /// The names after `--table`; empty for the whole cluster. `None` if the release did not record them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub selection: Option<BTreeSet<String>>,
+    /// The last `--hold` that was given for the place, in milliseconds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hold_ms: Option<u64>,
+    /// The parts of the cluster that the backup could not read, by kind, each with the cause.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub lacks: BTreeMap<String, String>,
     /// The tables with their files. The parts of an unfinished backup refer to them by index.
     pub tables: Vec<TableEntry>,
     /// The views. A backup contains their definitions, and no rows.
@@ -231,6 +240,11 @@ impl Backup {
         self.manifest.tables.iter().filter_map(|table| table.continues.as_deref())
     }
 
+    /// Whether the backup is known to have only the tables and views that `--table` has named.
+    pub fn is_of_selection(&self) -> bool {
+        self.manifest.selection.as_ref().is_some_and(|names| !names.is_empty())
+    }
+
     /// Number of rows in the files.
     pub fn rows(&self) -> u64 {
         let files = self.manifest.tables.iter().flat_map(|table| &table.files);
@@ -261,10 +275,14 @@ impl Backup {
     pub fn summary(&self) -> serde_json::Value {
         let tables: Vec<&str> = self.manifest.tables.iter().map(|table| table.name.as_str()).collect();
         let views: Vec<&str> = self.manifest.views.iter().map(|view| view.name.as_str()).collect();
-        serde_json::json!({
+        let mut summary = serde_json::json!({
             "name": self.name, "version": self.manifest.version, "time": self.manifest.time, "rows": self.rows(),
             "bytes": self.bytes(), "tables": tables, "views": views,
-        })
+        });
+        if !self.manifest.lacks.is_empty() {
+            summary["lacks"] = serde_json::json!(self.manifest.lacks);
+        }
+        summary
     }
 }
 

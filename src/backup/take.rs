@@ -27,7 +27,7 @@ use crate::origin::{BackupMoment, BackupOrigin};
 use crate::place::Place;
 use crate::progress::{BackupPart, BackupProgress, BackupScope, SavedProgress};
 use crate::time;
-use crate::{extras, keep, outage};
+use crate::{extras, habits, keep, outage};
 
 /// How often one command begins or continues a backup, if tables are replaced while it runs.
 const ATTEMPTS_MAX: u32 = 4;
@@ -38,7 +38,7 @@ const CHOICE_PAUSE: Duration = Duration::from_millis(250);
 /// run never ends with only the state of the night before.
 const CONTINUED_AGE_MS_MAX: u64 = 15 * 60_000;
 
-/// The options of a backup. By default, it contains all tables and views, and is not encrypted.
+/// The options of a backup. By default, it contains the whole cluster, and is not encrypted.
 #[derive(Clone, Debug, Default)]
 pub struct BackupOptions {
     /// The names of the tables and views; none for all.
@@ -47,11 +47,11 @@ pub struct BackupOptions {
     pub full: bool,
     /// The keys with which the files are encrypted.
     pub keys: Vec<PublicKey>,
-    /// How long the history is kept for the next backup.
+    /// How long the history is kept for the next backup. `None`: as for the last backup in the place, or else a day.
     pub hold: Option<Duration>,
     /// How long backups are kept.
     pub keep: Option<Duration>,
-    /// Whether to include roles, users and tokens.
+    /// Whether the backup must have roles, users and tokens: also with `tables`, and by failing if it cannot read them.
     pub users: bool,
 }
 
@@ -143,6 +143,12 @@ impl BackupSelection {
 impl BackupCommand<'_> {
     async fn take(&self) -> Result<Backup> {
         let mut selection = self.select().await?;
+        let mut backups = Backups::load(self.place).await?;
+        let cluster = self.client.cluster().to_string();
+        habits::check_keys(&backups, self.place, self.options)?;
+        habits::check_selection(&backups, self.place, self.options, &cluster, &self.client.admin().tables().await?)?;
+        let hold = self.options.hold.or_else(|| habits::hold(&backups));
+
         for name in &selection.replacements {
             self.meter.note(&format!("{name} is left out, because it has not replaced its view yet"));
         }
@@ -157,7 +163,6 @@ impl BackupCommand<'_> {
             self.meter.note(&format!("{name} is left out, because its restore has not finished"));
         }
 
-        let mut backups = Backups::load(self.place).await?;
         for damaged in backups.damaged() {
             self.meter.note(&damaged.message);
         }
@@ -177,7 +182,7 @@ impl BackupCommand<'_> {
 
             let began = progress.manifest.clone();
             let started_ms = self.clock.wall_ms();
-            match self.copy(name.clone(), progress, &selection).await {
+            match self.copy(name.clone(), progress, &selection, hold).await {
                 Ok(backup) if is_continued && backup.time_ms() + CONTINUED_AGE_MS_MAX < started_ms => {
                     self.meter.note("the continued backup is complete; a backup of the changes since then follows");
                     selection = self.select().await?;
@@ -501,12 +506,22 @@ impl BackupCommand<'_> {
     async fn copy(
         &self,
         name: String,
-        progress: BackupProgress,
+        mut progress: BackupProgress,
         selection: &BackupSelection,
+        hold: Option<Duration>,
     ) -> Result<Backup, RunFailure> {
         let BackupCommand { client, place, claim, meter, options, .. } = *self;
         let version = time::parse_version(&progress.manifest.version).map_err(BackupError::internal)?;
         let names = selection.tables.iter().map(|details| details.table.name.clone()).collect();
+
+        let extras = extras::collect(client, options, self.origin.is_catalog_silent).await?;
+        for (kind, why) in &extras.lacks {
+            meter.note(&format!("the backup lacks {}, so its restore will need --yes: {why}", extras::title(kind)));
+        }
+        progress.manifest.lacks = extras.lacks;
+        progress.manifest.selection = Some(options.tables.iter().cloned().collect());
+        progress.manifest.hold_ms = hold.map(|hold| u64::try_from(hold.as_millis()).unwrap_or(u64::MAX));
+
         let run = BackupRun {
             client,
             place,
@@ -517,8 +532,8 @@ impl BackupCommand<'_> {
             version,
             tables: &selection.tables,
             keys: &options.keys,
-            extras: extras::collect(client, options.users).await?,
-            hold: BackupHold::new(client, place, names, options.hold, self.origin.is_catalog_silent),
+            extras: extras.files,
+            hold: BackupHold::new(client, place, names, hold, self.origin.is_catalog_silent),
             progress: Mutex::new(progress),
             rows: AtomicU64::new(0),
         };

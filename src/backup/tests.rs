@@ -2,6 +2,7 @@
 
 mod bucket;
 mod chains;
+mod habits;
 mod history;
 
 use std::collections::BTreeMap;

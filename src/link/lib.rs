@@ -44,5 +44,6 @@ pub use context::{Context, Failure, LastError, Notes};
 pub use letters::{DeadLetter, dead_letters};
 pub use listing::{DerivedFile, Selection, derive_file};
 pub use preparation::{Preparation, prepare};
+pub use progress::create_table as create_links_table;
 pub use runner::Runner;
 pub use systems::check;

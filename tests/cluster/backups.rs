@@ -123,7 +123,7 @@ async fn backups_taken_under_load_and_faults_equal_the_state_at_their_version() 
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
-async fn a_backup_with_a_hold_keeps_the_history_that_the_next_one_needs() {
+async fn a_backup_keeps_the_history_that_the_next_one_needs() {
     let cluster = Cluster::of(1).await;
     let place = |name: &str| cluster.root().join(name).to_str().expect("text").to_owned();
     for table in ["held", "free"] {
@@ -131,9 +131,10 @@ async fn a_backup_with_a_hold_keeps_the_history_that_the_next_one_needs() {
         cluster.trivet(&["put", table, "k", "1"]).ok();
         cluster.trivet(&["put", table, "other", "1"]).ok();
     }
-    cluster.trivet(&["backup", &place("held"), "--table", "held", "--hold", "1h"]).ok();
+    cluster.trivet(&["backup", &place("held"), "--table", "held"]).ok();
     let version =
-        cluster.trivet(&["backup", &place("free"), "--table", "free", "-o", "json"]).json()["version"].clone();
+        cluster.trivet(&["backup", &place("free"), "--table", "free", "--hold", "0s", "-o", "json"]).json()["version"]
+            .clone();
     for table in ["held", "free"] {
         cluster.trivet(&["put", table, "k", "2"]).ok();
     }

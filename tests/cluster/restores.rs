@@ -1,6 +1,7 @@
 //! Restores with the command line: in the place of tables that are in use, and as a drill.
 
-use crate::harness::Cluster;
+use crate::harness::{Cluster, eventually};
+use crate::link_nodes;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_replaced_table_brings_all_its_views_along() {
@@ -111,4 +112,31 @@ async fn the_drill_restores_the_newest_backup_beside_a_damaged_chain_and_names_t
         std::fs::remove_dir_all(place.join(folder)).unwrap();
     }
     cluster.trivet(&["backup", "verify", at]).ok();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn links_come_back_paused_without_a_runner_and_run_when_they_are_resumed() {
+    let mut old = Cluster::unstarted(1);
+    link_nodes::prepare(&mut old, &[1]);
+    old.start(1);
+    old.healthy().await;
+    link_nodes::create_link(&old, |line| link_nodes::run(&old, line)).await;
+    link_nodes::assert_delivers(&old, |line| link_nodes::run(&old, line), "before");
+    let place = old.root().join("place").display().to_string();
+    old.trivet(&["backup", &place]).ok();
+
+    let mut new = Cluster::of(1).await;
+    assert!(new.trivet(&["restore", &place]).ok().contains("restored 1 link, paused"));
+    eventually("the link is shown as paused", || async {
+        let listed = new.trivet(&["link", "list"]).ok();
+        if listed.contains("paused") { Ok(()) } else { Err(listed) }
+    })
+    .await;
+
+    new.kill(1);
+    link_nodes::prepare(&mut new, &[1]);
+    new.start(1);
+    new.healthy().await;
+    link_nodes::run(&new, "link resume out").ok();
+    link_nodes::assert_delivers(&new, |line| link_nodes::run(&new, line), "after");
 }

@@ -322,7 +322,7 @@ class Manifests(unittest.TestCase):
         self.install(machines=3)
         self.shell(blocks("Back up")[0])
         (backup,) = self.pods("trivet-backup").values()
-        self.assertIn("--users", container(backup)["args"])
+        self.assertIn("--encrypt-to", " ".join(container(backup)["args"]))
 
         use, delete = blocks("Restore")[0].rstrip().rsplit("\n", 1)
         self.shell(use)

@@ -163,7 +163,8 @@ class LinkedTables(unittest.TestCase):
         steps = [CreateTable("carts"), Put("carts", "k1"), TakeBackup("t1"), CreateLink("lake", "carts")]
         steps += [PauseLink("lake"), Import("carts"), Delete("carts", "k1"), *replacements, ResumeLink("lake")]
         steps += [Rollback("carts", "k1", "t1"), NoteTime("t2"), TakeBackup("t3"), Restart(), DropLink("lake")]
-        steps += [*replacements, Restore(moment="t2", new_cluster=True)]
+        steps += [*replacements, Restore(moment="t2", new_cluster=True), Restore(new_cluster=True)]
+        steps += [TakeBackup("t4", tables=["carts"]), TakeBackup("t5", encrypted=True)]
         settings = Settings(Path(os.environ["TRIVET_BINARY"]).absolute(), 120, long=False, keep_going=False)
         self.assertEqual(replay(settings, Script(1, steps)).findings, {})
 

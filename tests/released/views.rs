@@ -220,7 +220,7 @@ async fn retired_views_are_rebuilt_or_refuse_reads_and_name_the_correction() {
         cluster.trivet(&["view", "drop", view]).ok();
     }
     cluster.trivet(&["table", "drop", "t", "--yes"]).ok();
-    let restored = cluster.trivet(&["restore", place]);
+    let restored = cluster.trivet(&["restore", place, "--yes"]);
     assert!(restored.code == 5 && restored.said().contains("the view invalid is left out"), "{restored:?}");
     has_rows(&cluster, "coupons", 1).await;
 }

@@ -109,11 +109,16 @@ fn steps_of(plan: &RestorePlan<'_>) -> Result<Vec<ProposedStep>> {
             ProposedStep { method: "/trivet.v1.Backup/ImportAccess".to_owned(), request }
         }
     }));
+    steps.extend(plan.extras.settings_change().map(|change| step(Request::ChangeSettings(change.into()))));
 
     // A plan ignores the ids of staging tables.
     let renamings = plan.renamings(|names| names.begun.unwrap_or(TableId(0)));
     let tables = renamings.into_iter().map(Into::into).collect();
     steps.push(step(Request::RenameTables(v1::RenameTablesRequest { tables })));
+
+    let links =
+        plan.extras.links.iter().map(|(name, saved)| v1::CreateLinkRequest::restoring(name, &saved.link, saved.kind));
+    steps.extend(links.map(Request::CreateLink).map(step));
     Ok(steps)
 }
 

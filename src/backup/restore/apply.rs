@@ -33,6 +33,8 @@ pub struct Restored {
     pub expired: u64,
     /// A sentence for each view that was not created, or cannot become ready by itself.
     pub failed_views: Vec<String>,
+    /// A sentence for each link that was not created.
+    pub failed_links: Vec<String>,
     /// The notes of the plan.
     pub notes: Vec<String>,
 }
@@ -51,6 +53,10 @@ impl Restore<'_> {
     }
 
     async fn fill_and_publish(&self, plan: &RestorePlan<'_>) -> Result<Restored> {
+        if !plan.gaps.is_empty() && !plan.accepts_gaps {
+            let message = format!("{}\nnothing is restored; add --yes to restore anyway", plan.gaps.join("\n"));
+            return Err(BackupError::new(Cause::InvalidOptions, message));
+        }
         self.require_approval(plan).await?;
 
         let mut restored = Restored::of(plan);
@@ -73,7 +79,7 @@ impl Restore<'_> {
             }
 
             self.hold_present_timeouts(plan).await?;
-            self.meter.set("restoring rules and users".to_owned());
+            self.meter.set("restoring rules, users and settings".to_owned());
             plan.extras.apply(self.client).await?;
             self.publish(plan, &ids).await
         };
@@ -86,6 +92,7 @@ impl Restore<'_> {
             };
             error.advise(format!("\n{advice}"))
         })?;
+        restored.failed_links = self.create_links(&plan.extras.links).await;
         self.add_missing_timeouts(plan).await;
 
         if !replaces {

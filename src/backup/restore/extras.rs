@@ -1,20 +1,27 @@
-//! Restores rules and switches, and roles, users and tokens. A restore never removes one that the backup lacks.
+//! Restores rules and switches, roles, users and tokens, and settings. A restore never removes one that the backup lacks.
+//!
+//! Revocations stay in force. A cluster that is in use knows its users better than any backup, and otherwise the newest
+//! backup knows them best. Only `--users` takes them from the restored moment.
 
 use trivet_base::access::{Policy, PolicyChange};
 use trivet_base::runtime::Clock;
 use trivet_base::text;
-use trivet_base::types::{Error, Reason, Rule};
+use trivet_base::types::{Error, Reason, Rule, TableId};
 use trivet_client::Client;
+use trivet_client::leftovers::is_staging;
 use trivet_wire::access::{AccessChange, AuditedTables, RoleInfo};
-use trivet_wire::admin::{AccessEntry, RuleSwitch, RulesChange};
+use trivet_wire::admin::{AccessEntry, RuleSwitch, RulesChange, SettingsChange};
 
+use super::plan::{RestorePlan, is_internal_table};
 use super::rules::{as_decided, switches};
-use super::{Restore, RestoreRequest};
+use super::state::StateAtMoment;
+use super::{Restore, RestoreRequest, gaps};
 use crate::error::{BackupError, Cause, Result};
-use crate::extras::{self, Access, RULES, Rules, USERS};
+use crate::extras::{self, Access, Links, RULES, Rules, SETTINGS, Settings, USERS, title};
+use crate::listing::Backups;
 use crate::manifest::Backup;
 
-/// The rules, roles, users and tokens that a restore creates.
+/// The rules, roles, users, tokens, settings and links that a restore creates.
 #[derive(Default)]
 pub struct PlannedExtras {
     /// The rules that the cluster lacks or that are replaced.
@@ -23,6 +30,10 @@ pub struct PlannedExtras {
     switches: Vec<RuleSwitch>,
     /// The roles, users, tokens and audited tables that the cluster lacks, each with its kind and name.
     access: Vec<(&'static str, String, AccessCreation)>,
+    /// The settings that the cluster lacks or that are replaced.
+    pub settings: Settings,
+    /// The links of the restored tables.
+    pub links: Links,
 }
 
 /// The call that creates a part of the policy.
@@ -34,16 +45,150 @@ pub enum AccessCreation {
     Import(AccessEntry),
 }
 
+impl Restore<'_> {
+    /// Compares the other parts of the backup with the cluster, and checks that the cluster accepts the difference.
+    pub(super) async fn plan_extras(
+        &self,
+        plan: &mut RestorePlan<'_>,
+        backups: &Backups,
+        state: &StateAtMoment<'_>,
+        request: &RestoreRequest,
+    ) -> Result<()> {
+        let base = state.base;
+        plan.extras = PlannedExtras::with_rules(self, base, request, &mut plan.notes).await?;
+        if request.users {
+            self.plan_users_of_moment(plan, backups, base).await?;
+        }
+        if !request.is_whole() {
+            return Ok(());
+        }
+        if base.is_of_selection() && !base.manifest.extras.contains_key(USERS) {
+            return Ok(());
+        }
+
+        let newest = backups.newest().unwrap_or(base);
+        if !base.is_of_selection() {
+            plan.gaps.extend(gaps::of_backup(state, newest, request.users));
+        }
+        if !request.users {
+            self.plan_newest_users(plan, backups, newest).await?;
+        }
+        self.plan_settings(plan, base, request.replace).await?;
+        self.plan_links(plan, base).await
+    }
+
+    /// Plans the users for `--users`. Entries that may have been revoked since are a gap.
+    async fn plan_users_of_moment(&self, plan: &mut RestorePlan<'_>, backups: &Backups, base: &Backup) -> Result<()> {
+        let absent = || BackupError::new(Cause::NotFound, "this backup has no users: leave out --users");
+        let stored = extras::read(self.reader, base, USERS).await?.ok_or_else(absent)?;
+        let failed = |error: Error| BackupError::from(error).about("--users");
+        let policy = self.client.admin().export_access().await.map_err(failed)?;
+        plan.extras.plan_access(stored, policy, &mut plan.notes).map_err(failed)?;
+
+        let is_newest = backups.newest() == Some(base) && backups.damaged_after(base).next().is_none();
+        let names: Vec<String> = plan.extras.access_names().collect();
+        if !(names.is_empty() || is_newest && self.is_new_cluster(backups).await?) {
+            plan.gaps.push(format!("--users brings back what may have been revoked since: {}", names.join(", ")));
+        }
+        Ok(())
+    }
+
+    /// Plans the users of the newest backup, if the cluster cannot have revoked them.
+    async fn plan_newest_users(&self, plan: &mut RestorePlan<'_>, backups: &Backups, newest: &Backup) -> Result<()> {
+        let left_out = |why: &str| format!("{} are left out: {why}", title(USERS));
+        let is_own = newest.manifest.cluster == self.client.cluster().to_string();
+        let stored = match extras::read::<Access>(self.reader, newest, USERS).await {
+            Ok(stored) => stored.unwrap_or_default(),
+            Err(_) if is_own => return Ok(()),
+            Err(error) => {
+                plan.gaps.push(left_out(&error.to_string()));
+                return Ok(());
+            }
+        };
+        if stored == Access::default() {
+            return Ok(());
+        }
+
+        let mut found = PlannedExtras::default();
+        let mut notes = Vec::new();
+        let policy = self.client.admin().export_access().await;
+        match policy.and_then(|policy| found.plan_access(stored, policy, &mut notes)) {
+            Ok(()) => {}
+            Err(error) if error.is_outage() => return Err(error.into()),
+            Err(_) if is_own => return Ok(()),
+            Err(error) => {
+                plan.gaps.push(left_out(&error.message));
+                return Ok(());
+            }
+        }
+
+        let names = found.access_names().collect::<Vec<_>>().join(", ");
+        let kept_out = format!("these may have been revoked since the backup, and only --users restores them: {names}");
+        if found.access.is_empty()
+            || (backups.damaged_after(newest).next().is_none() && self.is_new_cluster(backups).await?)
+        {
+            plan.extras.access = found.access;
+            plan.notes.append(&mut notes);
+        } else if is_own {
+            plan.notes.push(kept_out);
+        } else {
+            plan.gaps.push(kept_out);
+        }
+        Ok(())
+    }
+
+    /// Whether the cluster shows no sign of use: it has no tables of programs, and no backup in the place.
+    async fn is_new_cluster(&self, backups: &Backups) -> Result<bool> {
+        let cluster = self.client.cluster().to_string();
+        let tables = self.client.admin().tables().await?;
+        let is_empty = tables
+            .iter()
+            .map(|details| &details.table)
+            .all(|table| table.id == TableId::SYSTEM || is_internal_table(&table.name) || is_staging(&table.name));
+        Ok(is_empty && backups.iter().all(|backup| backup.manifest.cluster != cluster))
+    }
+
+    /// Plans the settings that the cluster lacks, and with `replace` those that differ.
+    async fn plan_settings(&self, plan: &mut RestorePlan<'_>, backup: &Backup, replace: bool) -> Result<()> {
+        let mut set: Settings = extras::read(self.reader, backup, SETTINGS).await?.unwrap_or_default();
+        if set.is_empty() {
+            return Ok(());
+        }
+
+        let admin = self.client.admin();
+        let checked = async {
+            let existing = admin.stored_settings().await?;
+            set.retain(|key, value| existing.get(key) != Some(&*value));
+            for key in existing.keys().filter(|_| !replace) {
+                if set.remove(key).is_some() {
+                    plan.notes
+                        .push(format!("the setting {key} stays as it is in the cluster, although the backup differs"));
+                }
+            }
+            if !set.is_empty() {
+                admin.change_settings(&SettingsChange { set: set.clone(), reset: Vec::new(), dry_run: true }).await?;
+            }
+            Ok::<(), Error>(())
+        };
+
+        match checked.await {
+            Ok(()) => plan.extras.settings = set,
+            Err(error) if error.is_outage() => return Err(error.into()),
+            Err(error) => plan.gaps.push(format!("{} are left out: {}", title(SETTINGS), error.message)),
+        }
+        Ok(())
+    }
+}
+
 impl PlannedExtras {
-    /// Compares the backup with the cluster, and checks that the cluster accepts the difference.
-    pub async fn plan(
+    /// The extras of a plan with only its rules.
+    async fn with_rules(
         job: &Restore<'_>,
         backup: &Backup,
         request: &RestoreRequest,
         notes: &mut Vec<String>,
     ) -> Result<PlannedExtras> {
         let mut planned = PlannedExtras::default();
-        let is_whole = request.tables.is_empty();
 
         if request.has_rules() {
             // Without the key, the rows cannot be restored either.
@@ -62,19 +207,6 @@ impl PlannedExtras {
                     "the cluster lacks {rules} of the backup; with --table, only --rules restores rules"
                 ));
             }
-        }
-
-        if request.users {
-            let message = "this backup has no users: only `trivet backup --users` includes them".to_owned();
-            let stored =
-                extras::read(job.reader, backup, USERS).await?.ok_or(BackupError::new(Cause::NotFound, message))?;
-            let policy =
-                job.client.admin().export_access().await.map_err(|error| BackupError::from(error).about("--users"))?;
-            planned.plan_access(stored, policy, notes).map_err(|error| BackupError::from(error).about("--users"))?;
-        } else if is_whole && backup.manifest.extras.contains_key(USERS) {
-            notes.push("roles, users and tokens are left out; --users restores them".to_owned());
-        } else if is_whole && job.client.admin().who_am_i().await.is_ok_and(|caller| caller.enforced) {
-            notes.push("this backup has no roles, users and tokens; `trivet backup --users` includes them".to_owned());
         }
         Ok(planned)
     }
@@ -141,12 +273,21 @@ impl PlannedExtras {
         Ok(Some(RulesChange { definitions, switches: self.switches.clone(), ..RulesChange::default() }))
     }
 
+    /// The request that restores the settings, if there are any.
+    pub(super) fn settings_change(&self) -> Option<SettingsChange> {
+        (!self.settings.is_empty()).then(|| SettingsChange {
+            set: self.settings.clone(),
+            reset: Vec::new(),
+            dry_run: false,
+        })
+    }
+
     /// The calls that restore the roles, users and tokens.
     pub(super) fn creations(&self) -> impl Iterator<Item = AccessCreation> {
         self.access.iter().map(|(_, _, creation)| creation.clone())
     }
 
-    /// Creates the rules, roles, users and tokens.
+    /// Creates the rules, roles, users, tokens and settings.
     pub async fn apply(&self, client: &Client) -> Result<()> {
         let admin = client.admin();
         if let Some(change) = self.rules_change()? {
@@ -159,6 +300,10 @@ impl PlannedExtras {
                 AccessCreation::Import(entry) => admin.import_access(entry).await,
             };
             created.map_err(|error| BackupError::from(error).about(format!("the {kind} {name}")))?;
+        }
+
+        if let Some(change) = self.settings_change() {
+            admin.change_settings(&change).await.map_err(|error| BackupError::from(error).about(title(SETTINGS)))?;
         }
         Ok(())
     }

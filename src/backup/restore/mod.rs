@@ -1,4 +1,4 @@
-//! Creates tables, views, rules and users from backups.
+//! Creates tables, views, rules, users, settings and links from backups.
 //!
 //! A restore first plans and checks, and changes nothing. Then it fills tables under staging names. At the end, one
 //! change of the catalog gives all tables and views their names. So no program sees an incomplete table, and the same
@@ -14,7 +14,9 @@
 //! | `locality` | restores families and owners |
 //! | `access` | checks rights and approvals, and proposes the restore |
 //! | `rows` | reads the rows of a table from a chain of backups, writes them, and compares them |
-//! | `extras` | restores rules and users |
+//! | `extras` | restores rules, users and settings |
+//! | `links` | restores links, paused |
+//! | `gaps` | finds the parts that a backup lacks |
 //! | `rules` | decides in which state rules are restored |
 //! | `timeouts` | holds the timeouts of checkouts |
 //! | `apply` | executes a plan |
@@ -25,6 +27,8 @@ mod between;
 mod check;
 mod extras;
 mod fingerprint;
+mod gaps;
+mod links;
 mod locality;
 mod plan;
 mod rows;
@@ -40,7 +44,6 @@ use trivet_base::types::{Class, Timestamp};
 use trivet_client::Client;
 
 pub use self::apply::Restored;
-use self::extras::PlannedExtras;
 pub use self::plan::{Names, RestorePlan};
 use super::damage::DamageSurvey;
 use super::extras::{RULES, USERS};
@@ -50,7 +53,7 @@ use super::meter::Meter;
 use super::rows::BackupReader;
 use crate::error::{BackupError, Cause, Result};
 
-/// What to restore. The default is all tables, views and rules of the newest backup.
+/// What to restore. The default is everything in the newest backup.
 #[derive(Clone, Debug, Default)]
 pub struct RestoreRequest {
     /// The tables and views, each with its name in the backup and its new name; none for all.
@@ -63,14 +66,18 @@ pub struct RestoreRequest {
     pub as_of_is_version: bool,
     /// The number of shards to start with. Range tables get at most as many as they had.
     pub shards: Option<u32>,
-    /// Whether to replace existing tables, views and rules.
+    /// Whether to replace existing tables, views, rules and settings.
     pub replace: bool,
     /// Whether to restore the rules even if `tables` is not empty.
     pub rules: bool,
     /// Whether to leave out the rules.
     pub no_rules: bool,
-    /// Whether to restore roles, users and tokens.
+    /// Whether to restore the roles, users and tokens of the moment, even if they may have been revoked since.
     pub users: bool,
+    /// Whether to leave out users, settings and links, as a drill does.
+    pub data_only: bool,
+    /// Whether the user accepts the [gaps](RestorePlan::gaps) of the plan.
+    pub accepts_gaps: bool,
     /// The class of the client's calls, if it is not `bulk`. Rules can depend on it.
     pub call_class: Option<Class>,
     /// The end user of the client's calls. Rules can depend on it.
@@ -81,6 +88,11 @@ impl RestoreRequest {
     /// Whether the rules are restored.
     fn has_rules(&self) -> bool {
         self.rules || (self.tables.is_empty() && !self.no_rules)
+    }
+
+    /// Whether users, settings and links are restored.
+    fn is_whole(&self) -> bool {
+        self.tables.is_empty() && !self.data_only
     }
 }
 
@@ -132,7 +144,11 @@ impl Restore<'_> {
             let is_named = request.tables.is_empty() || request.tables.iter().any(|(named, _)| named == name);
             is_named && request.without.iter().all(|left_out| left_out != name)
         };
-        let has_extra = |kind: &str| (kind == RULES && request.has_rules()) || (kind == USERS && request.users);
+        let has_extra = |kind: &str| match kind {
+            RULES => request.has_rules(),
+            USERS => request.users,
+            _ => request.is_whole(),
+        };
 
         let mut survey = DamageSurvey::new(self.reader, backups, self.meter);
         for backup in backups.iter().rev() {
@@ -151,7 +167,8 @@ impl Restore<'_> {
         request.tables.iter().for_each(|(name, _)| state.include_later_view(name));
 
         let mut plan = RestorePlan::new(self, backups, &state, request).await?;
-        plan.extras = PlannedExtras::plan(self, state.base, request, &mut plan.notes).await?;
+        plan.accepts_gaps = request.accepts_gaps;
+        self.plan_extras(&mut plan, backups, &state, request).await?;
         if request.has_rules() {
             plan.notes.extend(between::rules_note(self, &state).await);
         }
@@ -171,7 +188,8 @@ impl Restore<'_> {
 
     /// Restores the newest backup into an empty cluster, and compares all rows and rules with the backup.
     pub async fn drill(&self, backups: &Backups) -> Result<Restored> {
-        let plan = Box::pin(self.plan_or_advise(backups, &RestoreRequest::default())).await?;
+        let request = RestoreRequest { data_only: true, ..RestoreRequest::default() };
+        let plan = Box::pin(self.plan_or_advise(backups, &request)).await?;
         let mut restored = Restored::of(&plan);
         let ids = Box::pin(self.fill(&plan, &mut restored)).await?;
 

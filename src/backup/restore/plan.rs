@@ -50,10 +50,14 @@ pub struct RestorePlan<'a> {
     pub tables: Vec<PlannedTable<'a>>,
     /// The selected views, and the cluster's own views of the replaced tables.
     pub views: Vec<PlannedView>,
-    /// The rules and users.
+    /// The rules, users, settings and links.
     pub extras: PlannedExtras,
     /// What the restore leaves out, and where it differs from the request.
     pub notes: Vec<String>,
+    /// A sentence for each part that the restored cluster would lack, and for each revocation that it would undo.
+    pub gaps: Vec<String>,
+    /// Whether the plan may be executed despite its gaps.
+    pub(super) accepts_gaps: bool,
     /// A sentence for each view of the backup that cannot be created.
     pub failed_views: Vec<String>,
     /// Whether a change needs an approval that it does not have.
@@ -284,7 +288,7 @@ impl<'a> RestorePlan<'a> {
 
             self.notes.extend(between::check_table(state, source)?);
             if state.base.manifest.incomplete.contains(&source.name) {
-                self.notes.push(format!("{name} may lack rows, because its link had not finished copying"));
+                self.gaps.push(format!("{name} may lack rows, because its link had not finished copying"));
             }
 
             // The staging name depends on the files, the moment and the settings. So only the same restore resumes a

@@ -217,15 +217,18 @@ async fn a_restore_that_cannot_succeed_changes_nothing() {
     assert_eq!(setup.names().await, ["a", "trivet.idempotency", LEASES_TABLE, "z"]);
     setup.refuses(&tables("a=z"), "z already exists: choose another name with --table a=NEW_NAME").await;
 
+    let newest = setup.back_up().await;
+    std::fs::write(setup.directory.path().join(&newest.name).join("manifest.json"), "").expect("written");
+    assert_eq!(setup.refuses(&tables("a=x"), "add --as-of").await, Cause::Damaged);
+
+    for name in [&backup.name, &newest.name] {
+        setup.reader.place.remove_folder(name).await.expect("removed");
+    }
     let keys = parse_public_keys(&["age1lh2f4nwaw6fxunfals5jgrtt6dfqfp06nyfqu23nnu68w7lazq4qxksvs7".to_owned()])
         .expect("a key");
     let encrypted = BackupOptions { keys, ..BackupOptions::default() };
     take(&setup.client, &setup.reader.place, &encrypted).await.expect("backed up");
     assert_eq!(setup.refuses(&tables("a=x"), "--key").await, Cause::InvalidOptions);
-
-    let newest = setup.back_up().await;
-    std::fs::write(setup.directory.path().join(&newest.name).join("manifest.json"), "").expect("written");
-    assert_eq!(setup.refuses(&tables("a=x"), "add --as-of").await, Cause::Damaged);
     setup.stop().await;
 }
 
@@ -319,7 +322,8 @@ async fn a_stopped_view_is_named_and_an_unfinished_replacement_is_left_out() {
 
     let setup = Setup::with(setup.stop().await, Limits::default()).await;
     setup.refuses(&tables("strict"), "needs the table sales").await;
-    let (restored, notes) = setup.restore(&RestoreRequest::default()).await.expect("restored");
+    let request = RestoreRequest { accepts_gaps: true, ..RestoreRequest::default() };
+    let (restored, notes) = setup.restore(&request).await.expect("restored");
     assert_eq!(setup.names().await, ["sales", "strict", "tolerant"]);
     let [invalid, stopped] = &restored.failed_views[..] else { panic!("{restored:?}") };
     assert!(invalid.starts_with("the view invalid is left out"), "{invalid}");

@@ -22,7 +22,7 @@ use crate::meter::Meter;
 use crate::tests::take;
 
 /// New public keys.
-fn keys(count: usize) -> Vec<String> {
+pub fn keys(count: usize) -> Vec<String> {
     (0..count).map(|_| age::pq::Identity::generate().to_public().to_string()).collect()
 }
 
@@ -149,21 +149,17 @@ async fn a_backup_is_continued_only_with_the_same_options_keys_and_files() {
     assert_eq!(later.expect("backed up").continued().next(), Some(begun.name.as_str()));
     assert_restorable(&client, &place, "t").await;
 
+    // An unfinished backup does not bind its place.
     let named = BackupOptions { tables: vec!["t".to_owned()], ..BackupOptions::default() };
-    for (options, full) in
-        [(named, false), (BackupOptions { full: true, ..BackupOptions::default() }, true), (encrypted(&texts), true)]
-    {
-        let begun = interrupted().await;
+    for options in [named, BackupOptions { full: true, ..BackupOptions::default() }, encrypted(&texts)] {
+        let place = Place::in_memory();
+        let begun = back_up(&client, &place, false).await;
+        interrupt(&place, &begun).await;
         let backup = take(&client, &place, &options).await.expect("backed up");
-        assert_eq!((is_full(&backup), directory.path().join(&begun.name).exists()), (full, false), "{options:?}");
+        assert_eq!(place.top().await.expect("listed").folders, std::slice::from_ref(&backup.name), "{options:?}");
+        assert_ne!(backup.name, begun.name);
         assert!(backup.files().all(|file| file.encrypted != options.keys.is_empty()));
     }
-
-    // Each key of a backup opens its whole chain.
-    for (texts, full) in [(&texts[..1], false), (&texts[..], false), (&texts[..0], true), (&texts[..1], true)] {
-        assert_eq!(is_full(&take(&client, &place, &encrypted(texts)).await.expect("backed up")), full);
-    }
-    assert!(is_full(&take(&client, &place, &encrypted(&texts[1..])).await.expect("backed up")));
 
     let stopped = Box::pin(async { BackupError::new(Cause::Interrupted, "stopped") });
     assert!(

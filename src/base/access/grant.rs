@@ -32,7 +32,7 @@ pub enum Right {
     Monitor,
     /// Change the cluster: shards, nodes, rules and the feature level.
     Cluster,
-    /// Keep history for backups.
+    /// Keep history for backups, and read the stored settings.
     Backup,
     /// Change users, roles and tokens. This right can give itself all others.
     Users,
@@ -125,6 +125,9 @@ pub(super) fn check_pattern(pattern: &str) -> Result<()> {
     Err(Error::invalid("a table pattern is the name of a table, the beginning of a name followed by '*', or '*'"))
 }
 
+/// The built-in role of backup jobs. Besides its rights, it may export roles, users and tokens.
+pub(super) const BACKUP_ROLE: &str = "backup";
+
 /// The roles that every cluster has, each with its only grant.
 pub fn built_in_roles() -> &'static BTreeMap<&'static str, Grant> {
     static ROLES: LazyLock<BTreeMap<&str, Grant>> = LazyLock::new(|| {
@@ -137,7 +140,7 @@ pub fn built_in_roles() -> &'static BTreeMap<&'static str, Grant> {
             ("admin", grant(&Right::ALL)),
             ("operator", grant(&[Right::Monitor, Right::Cluster])),
             ("viewer", grant(&[Right::Monitor])),
-            ("backup", grant(&[Right::Read, Right::Backup])),
+            (BACKUP_ROLE, grant(&[Right::Read, Right::Backup])),
             (MIRROR_ROLE, grant(&[Right::Read, Right::Write, Right::Schema, Right::Monitor, Right::Backup])),
         ])
     });

@@ -1,6 +1,6 @@
 //! Identifies a caller, and decides whether its roles allow a call.
 
-use super::grant::{Grant, MIRROR_ROLE, OWN_PREFIX, OWN_TABLES, Right, matches};
+use super::grant::{BACKUP_ROLE, Grant, MIRROR_ROLE, OWN_PREFIX, OWN_TABLES, Right, matches};
 use super::policy::{Credential, Policy};
 use crate::types::{Error, LINKS_TABLE, MissingCredential, Reason, Result};
 
@@ -132,6 +132,11 @@ impl Principal<'_> {
     #[doc(hidden)]
     pub fn has_namesake(&self) -> bool {
         self.policy.users.contains_key(self.name) && self.policy.tokens.contains_key(self.name)
+    }
+
+    /// Whether the caller has the built-in role `backup`.
+    pub fn takes_backups(&self) -> bool {
+        self.roles.iter().any(|role| role == BACKUP_ROLE)
     }
 
     /// Whether the caller has the built-in role `mirror`.

@@ -21,6 +21,8 @@ impl Level {
     pub const SQL_RESULTS: Level = Level(6);
     /// From this level on, a refused checkout is an error over gRPC.
     pub const CHECKOUT_ERRORS: Level = Level(6);
+    /// From this level on, a restore can create a link that is paused from the start.
+    pub const RESTORED_LINKS: Level = Level(6);
     /// The level of the previous release, and the oldest one at which this build serves.
     pub const PREVIOUS: Level = Level(5);
     /// The newest level that this build knows. New clusters begin with it.

@@ -21,7 +21,10 @@ use trivet_base::types::Error;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 
-/// Backs up tables, views and rules to a directory or an S3 bucket.
+/// Backs up the cluster to a directory or an S3 bucket.
+///
+/// A backup has the tables, views, rules, roles, users, tokens, settings and links. A place refuses other values of
+/// --table and --encrypt-to than its backups have.
 ///
 /// The first backup in a place contains all rows. Later ones contain only the changes if the tables still have the history
 /// since the last one (see --hold), and if the earlier backups are undamaged. Run the same command again after an

@@ -1,4 +1,4 @@
-//! `trivet restore`: creates tables, views, rules and users from backups.
+//! `trivet restore`: creates tables, views, rules, users, settings and links from backups.
 
 use serde_json::json;
 use trivet_backup::{BackupReader, Backups, Names, Restore, RestorePlan, RestoreRequest, Restored};
@@ -10,12 +10,13 @@ use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{text, time};
 
-/// Restores tables, views and rules from a backup, into this or another cluster.
+/// Restores a backup, into this or another cluster.
 ///
-/// Tables get the settings and rows that they had, and rows keep their expiry times. Views are built again. The command
+/// Tables get the settings and rows that they had, and rows keep their expiry times. Views are built again. Without
+/// --table, rules, users, settings and links come back too; the links are paused. The command
 /// checks the whole backup before it changes anything. Run it again after an interruption: it continues where it
 /// stopped. Existing tables stay as they are, unless --replace is given. Exits with 5 if all rows are restored, but a
-/// view has stopped at a bad document or cannot be created.
+/// view has stopped at a bad document, or a view or link cannot be created.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
     after_help = "Examples:\n  trivet restore /backups/shop --dry-run\n  trivet restore /backups/shop --table orders=orders_noon --as-of 2026-12-18T12:00:00Z\n  trivet restore /backups/shop --table orders --replace\n  trivet restore s3://backups/shop --endpoints new-1:7401"
@@ -37,7 +38,7 @@ pub struct Args {
     /// Number of shards to start with; range tables get at most as many as they had [default: as in the backup]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=i64::from(SHARDS_MAX)))]
     shards: Option<u32>,
-    /// Replace existing tables together with all their views, and existing rules. The former tables and views stay as
+    /// Replace existing tables together with all their views, and existing rules and settings. The former tables and views stay as
     /// NAME.replaced-ID
     #[arg(long)]
     replace: bool,
@@ -47,9 +48,12 @@ pub struct Args {
     /// Leave out the rules and switches
     #[arg(long)]
     no_rules: bool,
-    /// Also restore the roles, users and tokens of `backup --users`; needs the right 'users'
+    /// Restore the roles, users and tokens also with --table, and with --yes those that may have been revoked since
     #[arg(long)]
     users: bool,
+    /// Restore although a part of the cluster will be missing, such as its users
+    #[arg(long)]
+    yes: bool,
     /// Make all checks and show what would be restored; change nothing
     #[arg(long)]
     dry_run: bool,
@@ -67,6 +71,8 @@ impl Args {
             rules: self.rules,
             no_rules: self.no_rules,
             users: self.users,
+            data_only: false,
+            accepts_gaps: self.yes,
             call_class: global.class,
             end_user: global.on_behalf_of.clone(),
         }
@@ -92,6 +98,11 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
     let request = args.request(global);
     let plan = job.prepare(&backups, &request).await?;
     plan.notes.iter().for_each(|note| meter.note(note));
+    if args.yes {
+        plan.gaps.iter().for_each(|gap| meter.note(gap));
+    } else if args.dry_run {
+        plan.gaps.iter().for_each(|gap| meter.note(&format!("the restore needs --yes, because {gap}")));
+    }
     let restored = if args.dry_run { None } else { Some(job.apply(&plan).await?) };
     drop(meter);
 
@@ -108,12 +119,12 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
     } else {
         say_result(&plan, &restored, (clock.now() - started).as_secs_f64())?;
     }
-    exit(&restored.failed_views)
+    exit(&[restored.failed_views, restored.failed_links].concat())
 }
 
-/// The exit code of a restore that has written all rows: success, unless a view has failed.
-pub fn exit(failed_views: &[String]) -> Ended {
-    match failed_views {
+/// The exit code of a restore that has written all rows: success, unless a view or link has failed.
+pub fn exit(failures: &[String]) -> Ended {
+    match failures {
         [] => Ok(Exit::Ok),
         failed => Err(Stop { exit: Exit::Unhealthy, message: failed.join("\n") }),
     }
@@ -132,6 +143,9 @@ fn summary(plan: &RestorePlan<'_>, restored: Option<&Restored>) -> serde_json::V
         "expired_rows": restored.map(|restored| restored.expired),
         "rules": plan.extras.rules.keys().collect::<Vec<_>>(),
         "access": plan.extras.access_names().collect::<Vec<_>>(),
+        "settings": plan.extras.settings.keys().collect::<Vec<_>>(),
+        "links": plan.extras.links.keys().collect::<Vec<_>>(),
+        "gaps": plan.gaps,
         "replaced": replaced.collect::<serde_json::Map<_, _>>(),
         "notes": plan.notes,
         "dry_run": restored.is_none(),
@@ -153,6 +167,12 @@ fn say_plan(plan: &RestorePlan<'_>) -> Ended<()> {
     for name in plan.extras.access_names() {
         say!("  {name}");
     }
+    for key in plan.extras.settings.keys() {
+        say!("  setting {key}");
+    }
+    for name in plan.extras.links.keys() {
+        say!("  link {name}, paused");
+    }
     Ok(())
 }
 
@@ -173,6 +193,13 @@ fn say_result(plan: &RestorePlan<'_>, restored: &Restored, seconds: f64) -> Ende
     }
     if let Some(access) = plan.extras.access_summary() {
         say!("restored {access}");
+    }
+    if !plan.extras.settings.is_empty() {
+        say!("restored {}", text::count(plan.extras.settings.len(), "setting"));
+    }
+    let links = plan.extras.links.len() - restored.failed_links.len();
+    if links > 0 {
+        say!("restored {}, paused: `trivet link resume NAME` starts a link", text::count(links, "link"));
     }
 
     if plan.names().any(|names| names.former.is_some()) {

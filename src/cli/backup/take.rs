@@ -26,19 +26,19 @@ pub struct Args {
     /// Back up all rows, even of tables that are in an earlier backup
     #[arg(long)]
     full: bool,
-    /// Encrypt the rows with this age public key; may be repeated
+    /// Encrypt the backup with this age public key; may be repeated
     // Not parsed here, because the error of a parser repeats the value, which may be a private key.
     #[arg(long, value_name = "KEY")]
     encrypt_to: Vec<String>,
-    /// Keep the history of the tables for the next backup, so that it only has to contain the changes; at most one day
-    /// beyond the history of each table
+    /// Keep the history this long for the next backup, and report that backup as overdue afterwards; 0s keeps none
+    /// [default: the last --hold of the place, or 25h without a report]
     #[arg(long, value_name = "DURATION", value_parser = time::parse_duration)]
     hold: Option<Duration>,
     /// Afterwards, remove the backups that are older than this and that no newer backup needs; back up all rows again
     /// after half of this time
     #[arg(long, value_name = "DURATION", value_parser = time::parse_duration)]
     keep: Option<Duration>,
-    /// Also back up roles, users and tokens, with the hashes of their secrets; needs the right 'users'
+    /// Fail unless the backup has the roles, users and tokens; includes them also with --table
     #[arg(long)]
     users: bool,
 }

@@ -1,7 +1,7 @@
 //! The administrative operations that backups and restores need.
 
 use trivet_base::access::Policy;
-use trivet_base::types::{Limits, Result};
+use trivet_base::types::{ConnectionKind, Level, Limits, Link, Result};
 use trivet_wire::admin::{AccessEntry, Renaming};
 use trivet_wire::proto::v1;
 
@@ -24,9 +24,19 @@ impl Admin {
         Ok(())
     }
 
-    /// Returns roles, users and the tokens of programs, with the hashes of their secrets. Needs the right `users`.
+    /// Returns roles, users and the tokens of programs, with the hashes of their secrets. Needs the right `users`, or
+    /// the role `backup`.
     pub async fn export_access(&self) -> Result<Policy> {
         self.send_repeatable(v1::ExportAccessRequest {}).await?.try_into()
+    }
+
+    /// Creates a link that is paused from the start. Needs the rights of [`Admin::create_link`], but no runner.
+    #[doc(hidden)]
+    pub async fn restore_link(&self, name: &str, link: &Link, kind: Option<ConnectionKind>) -> Result<()> {
+        // A node that does not know the field would start the link.
+        let level = self.core.topologies.current().as_ref().map(|map| map.level).unwrap_or_default();
+        level.require(Level::RESTORED_LINKS, "restored links")?;
+        self.write(v1::CreateLinkRequest::restoring(name, link, kind)).await.map(drop)
     }
 
     /// Creates a user or token from [`Admin::export_access`]. Needs the right `users`.

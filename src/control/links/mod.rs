@@ -18,7 +18,7 @@ mod views;
 use futures::future::BoxFuture;
 use trivet_base::catalog::change;
 use trivet_base::runtime::random_u64;
-use trivet_base::types::{ConnectionKind, Link, LinkAction, LinkId, Result, Timestamp};
+use trivet_base::types::{ConnectionKind, Level, Link, LinkAction, LinkId, Result, Timestamp};
 use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 
@@ -36,6 +36,8 @@ pub use problems::problems;
 pub enum LinkAsk {
     /// Create a link that a runner permits.
     Create { name: String, link: Box<Link>, kind: ConnectionKind },
+    /// Create a paused link from a backup.
+    Restore { name: String, link: Box<Link>, kind: Option<ConnectionKind> },
     /// Give a link a definition that a runner permits.
     Alter { name: String, link: Box<Link> },
     /// Record a request to forget the dead letters.
@@ -56,6 +58,21 @@ impl Control {
     /// Errors: `UNKNOWN_TABLE`; `INVALID_REQUEST`, also if no runner permits the link.
     pub fn create_link<'a>(&'a self, name: &'a str, link: Link) -> BoxFuture<'a, Result<bool>> {
         Box::pin(create_link(&self.node, name, link))
+    }
+
+    /// Creates a paused link from a backup. Returns false if an equal link exists. No runner has to permit it yet,
+    /// because each runner checks its permission before it starts a link.
+    pub fn restore_link<'a>(
+        &'a self,
+        name: &'a str,
+        link: Link,
+        kind: Option<ConnectionKind>,
+    ) -> BoxFuture<'a, Result<bool>> {
+        Box::pin(async move {
+            wait_for_newest(&self.node).await?;
+            self.node.directory().level().level.require(Level::RESTORED_LINKS, "restored links")?;
+            request(&self.node, LinkAsk::Restore { name: name.to_owned(), link: Box::new(link), kind }).await
+        })
     }
 
     /// Gives a link another definition, and waits until the nodes that respond know it. Returns false if nothing changes.
@@ -126,6 +143,9 @@ pub async fn change_here(writer: &CatalogWriter, question: LinkAsk) -> Result<(b
     let written = writer.write_if_due(|directory| match &question {
         LinkAsk::Create { name, link, kind } => {
             change::create_link(directory, name, link, *kind, LinkId(random_u64()), now_ms)
+        }
+        LinkAsk::Restore { name, link, kind } => {
+            change::restore_link(directory, name, link, *kind, LinkId(random_u64()), now_ms)
         }
         LinkAsk::Alter { name, link } => change::alter_link(directory, name, link),
         LinkAsk::Dismiss { name } => change::dismiss_dead_letters(directory, name),

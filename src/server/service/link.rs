@@ -1,7 +1,7 @@
 //! `trivet.v1.Link`: creates, changes and lists links. `guard` has checked the caller.
 
 use tonic::{Request, Response, Status};
-use trivet_base::types::LINKS_TABLE;
+use trivet_base::types::{Error, LINKS_TABLE};
 use trivet_control::Control;
 use trivet_wire::proto::v1::{self, link_server};
 
@@ -50,11 +50,15 @@ impl link_server::Link for Links {
         let create = async |control: &Control| {
             let name = &request.name;
             let link = request.link()?;
-            let created = match (request.dry_run.clone(), request.alter) {
-                (Some(earlier), true) => control.check_link_alteration(name, link, earlier).await.map(|()| false),
-                (Some(earlier), false) => control.check_link(name, link, earlier).await.map(|()| false),
-                (None, true) => control.alter_link(name, link).await,
-                (None, false) => control.create_link(name, link).await,
+            let created = match (request.dry_run.clone(), request.alter, request.restored) {
+                (Some(earlier), true, None) => control.check_link_alteration(name, link, earlier).await.map(|()| false),
+                (Some(earlier), false, None) => control.check_link(name, link, earlier).await.map(|()| false),
+                (None, true, None) => control.alter_link(name, link).await,
+                (None, false, None) => control.create_link(name, link).await,
+                (None, false, Some(restored)) => {
+                    control.restore_link(name, link, restored.kind().try_into().ok()).await
+                }
+                (.., Some(_)) => Err(Error::invalid("`restored` excludes `dry_run` and `alter`: set only one")),
             };
             Ok(v1::CreateLinkResponse { created: created? })
         };

@@ -25,6 +25,12 @@ impl v1::CreateLinkRequest {
         v1::CreateLinkRequest { alter: true, ..v1::CreateLinkRequest::of(name, link) }
     }
 
+    /// The request that creates a link from a backup, paused.
+    pub fn restoring(name: &str, link: &Link, kind: Option<ConnectionKind>) -> v1::CreateLinkRequest {
+        let kind = kind.map(v1::ConnectionKind::from).unwrap_or_default().into();
+        v1::CreateLinkRequest { restored: Some(v1::RestoredLink { kind }), ..v1::CreateLinkRequest::of(name, link) }
+    }
+
     /// Parses and checks the definition.
     ///
     /// Errors: `INVALID_REQUEST`.

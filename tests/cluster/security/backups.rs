@@ -6,7 +6,7 @@ use super::model::view;
 use crate::harness::Cluster;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn passwords_and_tokens_work_in_a_restored_cluster_and_only_the_right_users_reveals_their_hashes() {
+async fn passwords_and_tokens_work_in_a_restored_cluster_and_revocations_stay_in_force() {
     let old = Secured::of(1);
     for line in [
         "table create stock --hash",
@@ -22,17 +22,32 @@ async fn passwords_and_tokens_work_in_a_restored_cluster_and_only_the_right_user
     old.token("nightly", "backup");
     old.run("--ca ca login ana --password-file password").ok();
     let (plain, place) = (old.path("plain"), old.path("place"));
-    old.run(&format!("--ca ca --token-file nightly backup {plain}")).ok();
-    old.refuses(&format!("--ca ca --token-file nightly backup {plain} --users"), 7, "lacks the right 'users'");
-    old.admin(&format!("backup {place} --users"));
-    assert!(old.read("node1/audit.log").contains("ExportAccessRequest"));
+    old.admin("role create keeper --allow read,backup --table *");
+    old.token("keeper", "keeper");
+    old.refuses(&format!("--ca ca --token-file keeper backup {plain} --users"), 7, "lacks the right 'users'");
+    old.refuses(&format!("--ca ca --token-file keeper backup {plain}"), 0, "lacks the roles, users and tokens");
+    old.admin("token revoke keeper");
+    old.admin("role drop keeper");
+
+    old.admin("cluster settings set split.mb=512");
+    old.token("leaked", "shop");
+    let back_up = || old.run(&format!("--ca ca --token-file nightly backup {place} -o json")).json();
+    let first = back_up();
+    assert!(first.get("lacks").is_none() && old.read("node1/audit.log").contains("ExportAccessRequest"), "{first}");
+    old.admin("token revoke leaked");
+    old.refuses(&format!("--cert tls restore {place} --replace --users"), 2, "revoked since: token leaked");
+    old.refuses(&format!("--cert tls restore {place} --replace"), 0, "only --users restores them: token leaked");
+    assert!(!old.admin("token list").contains("leaked"));
+    back_up();
 
     let new = Secured::of(1);
     new.write("till", &token);
     new.refuses(&format!("--cert tls restore {plain} --users"), 3, "has no users");
-    new.refuses(&format!("--cert tls restore {place} --dry-run"), 0, "--users restores them");
+    new.refuses(&format!("--cert tls restore {plain}"), 2, "keeper lacks the right 'users'");
     new.admin("user create bob --role viewer --no-password");
-    let restored = new.run(&format!("--cert tls restore {place} --users"));
+    let restored = new.run(&format!("--cert tls restore {place} --as-of {}", first["time"].as_str().expect("a time")));
+    assert!(!new.admin("token list").contains("leaked"));
+    assert!(new.admin("cluster settings list split.mb").contains("512"));
     assert!(restored.err.contains("the user bob stays as it is"), "{restored:?}");
     assert!(restored.ok().contains("restored 1 role, 1 user, 2 tokens, 1 audit pattern"));
     assert_eq!(new.run("--ca ca --token-file till get stock p-1").ok().trim(), "25");
@@ -52,6 +67,8 @@ async fn passwords_and_tokens_work_in_a_restored_cluster_and_only_the_right_user
     let open = Cluster::with_table(1).await;
     let refused = open.trivet(&["backup", &old.path("open"), "--users"]);
     assert!(refused.code == 1 && refused.err.contains("need TLS"), "{refused:?}");
+    let refused = open.trivet(&["restore", &plain, "--dry-run"]);
+    assert!(refused.code == 0 && refused.err.contains("needs --yes"), "{refused:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -96,7 +113,9 @@ async fn a_restore_changes_nothing_until_its_one_plan_is_approved() {
         "rule apply rules.toml",
         "role create shop --table h --allow read",
         "user create dan --role shop --no-password",
-        "backup place --users",
+        "cluster settings set split.mb=512",
+        "backup place",
+        "cluster settings reset split.mb",
         "put carts k later",
         "rule on beta",
         "user drop dan",
@@ -106,7 +125,7 @@ async fn a_restore_changes_nothing_until_its_one_plan_is_approved() {
         cluster.admin(line);
     }
 
-    let restore = "--ca ca --token-file ana restore place --replace --users";
+    let restore = "--ca ca --token-file ana restore place --replace --users --yes";
     cluster.refuses(&format!("{restore} --dry-run"), 0, "needs approval");
     assert!(!cluster.admin("plan list").contains("ana"));
 

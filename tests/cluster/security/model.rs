@@ -15,7 +15,7 @@ pub const BUILT_IN: &[(&str, &str)] = &[
     ("admin", "read *, write *, schema *, monitor, cluster, backup, users"),
     ("operator", "monitor, cluster"),
     ("viewer", "monitor"),
-    ("backup", "read *, backup"),
+    ("backup", "read *, backup, hashes"),
     ("mirror", "read *, write *, schema *, monitor, backup, runner"),
 ];
 
@@ -54,6 +54,7 @@ pub fn covers(has: &str, needs: &str) -> bool {
                 pattern == table || (pattern.ends_with('*') && table.starts_with(pattern.trim_end_matches('*')));
             match verb {
                 "identity" => true,
+                "hashes" => own == "hashes" || own == "users",
                 "runner" => own == "runner" || own == "cluster",
                 "see" => on_table || own == "monitor",
                 _ => own == verb && on_table && key.starts_with(prefix),
@@ -147,7 +148,8 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
         let table = TableRenaming { name: old.into(), id: 999, new_name: new.into(), restart_history: false };
         add(backup, "Rename", with!(RenameTablesRequest { tables: [table] }), &needs);
     }
-    add(backup, "ExportAccess ImportAccess", vec![], "users");
+    add(backup, "ExportAccess", vec![], "hashes");
+    add(backup, "ImportAccess", vec![], "users");
 
     add("trivet.v1.Apply", "ListObjects", vec![], "identity");
     for (kind, needs) in [(ObjectKind::Table, "see x"), (ObjectKind::Role, "users"), (ObjectKind::Link, "cluster")] {

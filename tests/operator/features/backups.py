@@ -17,6 +17,7 @@ from day import (
     Day,
     Moment,
     Part,
+    Reason,
     Skip,
     Step,
     expect,
@@ -63,6 +64,16 @@ class Place:
     backups: list[Backup] = field(default_factory=list)
     unfinished: dict[str, Backup] = field(default_factory=dict)
     has_gaps: bool = False
+
+    def refusals(self, begun: Backup) -> list[Reason]:
+        """The reasons to refuse another selection or encryption. A damaged backup may no longer show its own."""
+
+        def options(backup: Backup) -> tuple[list[str], bool]:
+            return [] if backup.whole else backup.names, backup.encrypted
+
+        others = [backup for backup in self.backups if options(backup) != options(begun)]
+        is_certain = any(not backup.damaged for backup in others)
+        return (must if is_certain else may)(others, "the place has other options", 1)
 
     def break_chain(self, index: int) -> None:
         """Marks a backup and all that can continue it."""
@@ -140,6 +151,9 @@ class TakeBackup(Step):
         place = random.choices(PLACES, (5, 1))[0]
         tables = draw_tables(day, random) if place == PLACES[1] else None
         full, encrypted, hold = (random.random() < 0.2 for _ in range(3))
+        earlier = day.kept[Places].named[place].backups
+        if earlier and random.random() < 0.9:
+            tables, encrypted = None if earlier[-1].whole else earlier[-1].names, earlier[-1].encrypted
         keep_ms = random.choice((0, 0, 0, SECOND, HOUR)) * day.shell.supports("backup", "--keep")
         signal = random.choice(("KILL", "INT")) if random.random() < 0.2 else ""
         return cls(day.label(), place, tables, full, encrypted, hold, keep_ms, signal, random.choice((0, 5, 30)))
@@ -161,6 +175,7 @@ class TakeBackup(Step):
             summaries = [summary for summary in listed(day, self.place) if summary["name"] not in known]
         else:
             reasons = may(not catalog.entries, "there are no tables", 3)
+            reasons += place.refusals(begun) if day.shell.supports("restore", "--yes") else []
             if not judge(answer, reasons + [reason for name in names for reason in catalog.unknown(name)]):
                 return False
             summaries = [answer.json()]

@@ -77,7 +77,7 @@ def replayed(records: list[Any], now: int) -> list[dict[str, str]]:
 
 
 class Links(Part):
-    """The links by name. No backup contains them."""
+    """The links by name. The model drops those that a restore brings back."""
 
     def __init__(self) -> None:
         self.named: dict[str, Link] = {}

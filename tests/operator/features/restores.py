@@ -10,7 +10,7 @@ from random import Random
 import clock
 from catalog import Catalog, Entry, listing
 from clock import Window
-from day import Day, Moment, Reason, Skip, State, Step, judge, may, must, option, pick
+from day import Day, Moment, Reason, Skip, State, Step, expect, judge, may, must, option, pick
 from shell import Answer, Fault, Interruption
 
 from features.backups import (
@@ -271,6 +271,7 @@ class Restore(Step):
         catalog, after = day.stored[Catalog], ids(day)
         old = catalog.frozen()
         created = [name for name, number in after.items() if number not in before.values()]
+        self.drop_restored_links(day, plan, created, answer)
         set_aside = self.follow_renames(day, before, after)
         for name in sorted(plan.required | plan.expected):
             if self.new_name(name) in created:
@@ -300,6 +301,29 @@ class Restore(Step):
         for kind in dict.fromkeys(kind for state in plan.states for kind in list(state.parts)):
             day.stored[kind].after_restore(day, plan.states, whole=whole, replace=self.replace)
         return restored
+
+    def drop_restored_links(self, day: Day, plan: Plan, created: list[str], answer: Answer) -> None:
+        """Checks that the links of the restored tables are back and paused. They cannot continue in their folders."""
+        if not day.shell.supports("restore", "--yes"):
+            return
+        known = {link for table in day.stored[Catalog].all(Table).values() for link in table.links}
+
+        def states() -> dict[str, str]:
+            with day.shell.quietly():
+                listed = day.demand("link", "list").json()
+            return {one["name"]: one["state"] for one in listed if one["name"] not in known}
+
+        # A new link counts as starting until a runner reports, or has been silent for some seconds.
+        day.eventually(lambda: "starting" not in states().values(), "a restored link is not paused")
+        found = states()
+
+        base = plan.backups[0]
+        tables = base.moment.state[Catalog].all(Table) if base.whole and not self.names else {}
+        saved = {link for name, table in tables.items() if name in created for link in table.links} - known
+        is_exact = not answer.interrupted and len(plan.backups) == 1
+        expect(found, dict.fromkeys(saved if is_exact else found, "paused"), "`restore` brings back wrong links")
+        for name in sorted(found):
+            day.demand("link", "drop", name, "--yes")
 
     def follow_renames(self, day: Day, before: dict[str, int], after: dict[str, int]) -> list[str]:
         """Renames in the model what the restore has set aside, and returns these names."""

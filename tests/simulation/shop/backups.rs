@@ -144,7 +144,8 @@ impl Archive {
         as_of: Option<Timestamp>,
         may_refuse: bool,
     ) -> Tables {
-        let request = RestoreRequest { as_of, as_of_is_version: true, ..RestoreRequest::default() };
+        // A fault can keep a backup from reading the other parts of the cluster, and the judge needs only the rows.
+        let request = RestoreRequest { as_of, as_of_is_version: true, accepts_gaps: true, ..RestoreRequest::default() };
         let attempt = async |client: &Client| match self.restore(client, region, &request).await {
             Err(error) if error.cause == Cause::Refused && may_refuse => Ok(()),
             // An earlier attempt was killed after its last step.

@@ -94,7 +94,10 @@ async fn a_table_whose_link_has_not_finished_copying_is_named_in_the_backup_and_
     setup.client.admin().create_link("in", &toml::from_str(link).expect("a link")).await.expect("created");
 
     assert_eq!(setup.back_up().await.manifest.incomplete, ["fed"]);
-    let (_, notes) = setup.restore(&tables("fed=copy plain=other")).await.expect("restored");
-    assert_eq!(notes, "copy may lack rows, because its link had not finished copying");
+    setup.refuses(&tables("fed=copy plain=other"), "copy may lack rows, because its link had not finished").await;
+    setup.restore(&tables("plain=other")).await.expect("restored");
+    let mut request = tables("fed=copy");
+    request.accepts_gaps = true;
+    setup.restore(&request).await.expect("restored");
     setup.stop().await;
 }

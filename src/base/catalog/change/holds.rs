@@ -49,7 +49,7 @@ pub fn hold_history(directory: &Directory, place: &str, hold: Option<&HoldRow>, 
     let places = others.iter().filter(|(name, _)| *name != HoldRow::LAST_BACKUP).count();
     if places >= HOLDS_MAX && place != HoldRow::LAST_BACKUP {
         return Err(Error::invalid(format!(
-            "history is kept for {HOLDS_MAX} places already: take a backup without --hold in one that is not used any more"
+            "history is kept for {HOLDS_MAX} places already: take a backup with --hold 0s in one that is not used any more"
         )));
     }
 

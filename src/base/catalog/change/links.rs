@@ -89,22 +89,46 @@ pub fn create_link(
     id: LinkId,
     now_ms: u64,
 ) -> Result<Option<Write>> {
+    new_row(directory, name, link, Some(kind), id, now_ms)?.map(|row| put_definition(directory, name, &row)).transpose()
+}
+
+/// Like [`create_link`], but the link is paused from the start, so it touches neither its table nor the other system.
+pub fn restore_link(
+    directory: &Directory,
+    name: &str,
+    link: &Link,
+    kind: Option<ConnectionKind>,
+    id: LinkId,
+    now_ms: u64,
+) -> Result<Option<Write>> {
+    let row = new_row(directory, name, link, kind, id, now_ms)?;
+    row.map(|row| put_definition(directory, name, &LinkRow { paused: true, ..row })).transpose()
+}
+
+/// The row of a new link. `None` if an equal link exists.
+fn new_row(
+    directory: &Directory,
+    name: &str,
+    link: &Link,
+    kind: Option<ConnectionKind>,
+    id: LinkId,
+    now_ms: u64,
+) -> Result<Option<LinkRow>> {
     let Some(table) = check_link(directory, name, link)? else { return Ok(None) };
-    if kind.has_folders() {
+    if kind.is_some_and(|kind| kind.has_folders()) {
         refuse_shared_folder(directory, name, link)?;
     }
 
-    let row = LinkRow {
+    Ok(Some(LinkRow {
         id,
         link: link.clone(),
-        kind: Some(kind),
+        kind,
         table: table.id,
         created_ms: now_ms,
         paused: false,
         requests: LinkRequests::default(),
         keep_from: Timestamp::from_millis(now_ms),
-    };
-    put_definition(directory, name, &row).map(Some)
+    }))
 }
 
 /// Gives a link another definition, with which it continues at its position. Returns `None` if that is its definition.

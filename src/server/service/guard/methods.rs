@@ -217,12 +217,7 @@ pub const METHODS: &[MethodRecord] = &[
         step!(v1::RenameTablesRequest, |request, _| Ok(steps::rename_tables(request)))
     ),
     // The export changes nothing, but it reveals hashes, so the audit log records it.
-    method!(
-        "/trivet.v1.Backup/ExportAccess",
-        Read,
-        by!(v1::ExportAccessRequest, |scope, request| scope.changes(Users, &request)),
-        Exempt
-    ),
+    method!("/trivet.v1.Backup/ExportAccess", Read, by!(v1::ExportAccessRequest, rights::export_access), Exempt),
     method!(
         "/trivet.v1.Backup/ImportAccess",
         Change,
@@ -257,7 +252,7 @@ pub const METHODS: &[MethodRecord] = &[
         step!(v1::ChangeMirrorRequest, |request, _| steps::change_mirror(request))
     )
     .with_step_effects(effects::change_mirror),
-    method!("/trivet.v1.Settings/ListSettings", Read, MONITOR, Exempt),
+    method!("/trivet.v1.Settings/ListSettings", Read, by!(v1::ListSettingsRequest, rights::list_settings), Exempt),
     method!(
         "/trivet.v1.Settings/ChangeSettings",
         Change,

@@ -98,6 +98,17 @@ pub(super) fn revive(scope: &RightsScope<'_>, job: queue::JobRequest) -> Checked
     scope.queues(&job.queue, &job.key).map(|_| Some(format!("{} {}", table_of_queue(&job.queue), job.key)))
 }
 
+/// The role `backup` reads the hashes, but the right `backup` is not enough: mirrors have it too.
+pub(super) fn export_access(scope: &RightsScope<'_>, request: v1::ExportAccessRequest) -> Checked {
+    scope.changes(if scope.caller.takes_backups() { Right::Backup } else { Users }, &request)
+}
+
+/// A backup needs the values that the cluster stores, and nothing about the nodes.
+pub(super) fn list_settings(scope: &RightsScope<'_>, request: v1::ListSettingsRequest) -> Checked {
+    let is_backup = request.stored_only && scope.caller.meets(Need::Cluster(Right::Backup));
+    if is_backup { Ok(None) } else { scope.requires(Need::Cluster(Right::Monitor)) }
+}
+
 /// A snapshot of all tables reveals only a version, so it needs no right.
 pub(super) fn snapshot(scope: &RightsScope<'_>, request: v1::SnapshotRequest) -> Checked {
     request.tables.iter().try_fold(None, |_, table| scope.sees(table))

@@ -174,7 +174,11 @@ pub(super) fn create_link(request: &mut v1::CreateLinkRequest) -> Result<Option<
         return Ok(None);
     }
     let link = request.link()?;
-    *request = v1::CreateLinkRequest { alter: request.alter, ..v1::CreateLinkRequest::of(&request.name, &link) };
+    *request = v1::CreateLinkRequest {
+        alter: request.alter,
+        restored: request.restored,
+        ..v1::CreateLinkRequest::of(&request.name, &link)
+    };
 
     let verb = if request.alter { "alter" } else { "create" };
     let summary = StepSummary::new(format!("{verb} link {}", request.name), [RowKey::Link(request.name.clone())]);
