@@ -15,7 +15,6 @@
 //! Without `--as-of`, each page shows the newest state, so rows written during the export may or may not be included.
 //! With `--as-of`, all pages show the same point in time, which must be within the history window.
 
-use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
 use std::io::{self, BufWriter, IsTerminal, Write};
 use std::path::{Path, PathBuf};
@@ -25,13 +24,12 @@ use bytes::Bytes;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use indicatif::ProgressBar;
-use serde_json::value::RawValue;
 use trivet_base::fingerprint::FingerprintText;
 use trivet_base::types::{ReadLevel, Row, ScanBounds, Timestamp};
 use trivet_client::bulk::PageReader;
 
 use super::checkpoint::Checkpoint;
-use super::render;
+use super::{export_fields, render};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{output, text, time};
@@ -110,6 +108,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let bounds = args.prefix.as_ref().map_or(ScanBounds::All, |prefix| ScanBounds::Prefix(prefix.clone().into()));
     let level = args.as_of.map_or(ReadLevel::Linearizable, ReadLevel::AsOf);
     let client = global.connect_for_bulk().await?;
+    export_fields::check(&client.table(&*args.table), args.prefix.as_deref(), &args.fields).await?;
     let bar = if args.file.is_some() && io::stderr().is_terminal() {
         ProgressBar::new_spinner()
     } else {
@@ -244,12 +243,7 @@ impl Layout {
         if self.fields.is_empty() {
             cells.push(plain(value)?);
         } else {
-            cells.extend(self.field_cells(value).map_err(|_| {
-                Stop::error(format!(
-                    "the value of key {} is not a JSON document: export without --fields",
-                    text::show(&row.key)
-                ))
-            })?);
+            cells.extend(export_fields::cells(&self.fields, &row.key, value)?);
         }
         if expires {
             cells.push(row.expires_ms.map(time::show_time_ms).unwrap_or_default());
@@ -258,28 +252,6 @@ impl Layout {
         let cells: Vec<_> = cells.iter().map(|cell| text::guarded(cell)).collect();
         csv_line(cells.iter().map(|cell| &**cell), into)
     }
-
-    /// The chosen fields of a document. Numbers keep the digits that they have in the document.
-    fn field_cells(&self, value: &[u8]) -> serde_json::Result<Vec<String>> {
-        let document: &RawValue = serde_json::from_slice(value)?;
-        let fields: BTreeMap<String, &RawValue> =
-            if document.get().starts_with('{') { serde_json::from_str(document.get())? } else { BTreeMap::new() };
-
-        let cell = |field: &String| match field_at(&fields, field).map(RawValue::get) {
-            None | Some("null") => Ok(String::new()),
-            Some(text) if text.starts_with('"') => serde_json::from_str(text),
-            Some(other) => Ok(text::compact_json(other)),
-        };
-        self.fields.iter().map(cell).collect()
-    }
-}
-
-/// The field of this name, or else at this path into inner objects.
-fn field_at<'a>(fields: &BTreeMap<String, &'a RawValue>, path: &str) -> Option<&'a RawValue> {
-    fields.get(path).copied().or_else(|| {
-        let (outer, rest) = path.split_once('.')?;
-        field_at(&serde_json::from_str(fields.get(outer).copied()?.get()).ok()?, rest)
-    })
 }
 
 fn csv_line<'a>(cells: impl Iterator<Item = &'a str>, into: &mut Vec<u8>) -> Ended<()> {

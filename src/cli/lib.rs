@@ -30,6 +30,7 @@ mod data;
 mod drill;
 mod edit;
 mod export;
+mod export_fields;
 #[doc(hidden)]
 pub mod import;
 mod lease;

@@ -83,7 +83,7 @@ pub struct Scan {
     /// Maximum number of rows
     #[arg(long, value_name = "N")]
     limit: Option<u64>,
-    /// List in descending order
+    /// List in descending order; a hash table or a view needs --tag
     #[arg(long)]
     reverse: bool,
     /// Print the number of rows instead of the rows

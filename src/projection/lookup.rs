@@ -7,14 +7,14 @@ use std::borrow::Cow;
 
 use bytes::Bytes;
 use serde_json::value::RawValue;
-use trivet_base::document::{JsonTypes, Number};
+use trivet_base::document::{JsonTypes, Number, pass_all};
 use trivet_base::types::{Comparison, Edition, Error, FieldTest, Lookup, Reason, Result, ViewKey, percent_decoded};
 
 use super::definition::{Definition, Kind};
 use super::document::{Scalar, scalar_of};
 use super::excerpt::shortened;
 use super::key::{VIEW_KEY_BYTES_MAX, text_in_tag};
-use super::order::{ordering, sort_value_in, write_json};
+use super::order::{matching_text, ordering, sort_value, sort_value_in, write_json};
 use super::source::OrderBy;
 use super::spelling::{SPELLING_START, Spelling};
 use super::validation::check_edition;
@@ -23,6 +23,8 @@ use super::validation::check_edition;
 const PAST: &str = "~";
 /// Bytes reserved for the `order_by` values of one row.
 const VALUES_BYTES_USUAL: usize = 48;
+/// The name under which a value from a key is tested.
+const PROBED_FIELD: &str = "value";
 
 /// The parts of a definition that determine the keys of a view.
 #[derive(Debug)]
@@ -59,6 +61,24 @@ pub struct TypeProbe {
     pub of_operand_type: (Bytes, Bytes),
     /// The keys in which the field is not null.
     pub with_value: (Bytes, Bytes),
+    /// For an operand that is a number: the keys in which the field can be a decimal text that meets the conditions.
+    pub decimal_texts: Option<(Bytes, Bytes)>,
+    /// The conditions on the field, under the name [`PROBED_FIELD`].
+    conditions: Vec<FieldTest>,
+}
+
+impl TypeProbe {
+    /// Why the lookup cannot work, if its field holds values of this type.
+    pub fn refusal(&self, held: JsonTypes) -> Option<Error> {
+        let path = shortened(&self.path);
+        if (held, self.operand_type) != (JsonTypes::TEXT, JsonTypes::NUMBER) {
+            return held.mismatch(self.operand_type, &path, "this partition").map(Error::invalid);
+        }
+        Some(Error::invalid(format!(
+            "{path} holds texts in this partition, but is compared with a number: {}, or give a text in double quotes",
+            order_as_numbers(&path)
+        )))
+    }
 }
 
 impl KeyFormat {
@@ -89,6 +109,11 @@ impl KeyFormat {
     /// The format for a view of this edition.
     pub fn in_edition(self, edition: Edition) -> KeyFormat {
         KeyFormat { edition, ..self }
+    }
+
+    /// Whether all rows lie in one partition, and so have one order.
+    pub fn has_one_partition(&self) -> bool {
+        self.labels.is_empty()
     }
 
     /// The keys `[start, end)` of the rows that a lookup in the view `name` selects.
@@ -163,9 +188,8 @@ impl KeyFormat {
         let mut prefix = format!("{{{}}}", lookup.tag());
         let mut probes = Vec::new();
         for place in 0..self.common {
-            let Some(test) = lookup.conditions.iter().find(|test| self.place_of(&test.path) == Some(place)) else {
-                break;
-            };
+            let tests = lookup.conditions.iter().filter(|test| self.place_of(&test.path) == Some(place));
+            let Some(test) = tests.clone().next() else { break };
             let order = &self.sources[0].order_by[place];
             let operand = encoded_operand(test, order, self.edition)?;
             prefix.push(':');
@@ -176,12 +200,15 @@ impl KeyFormat {
                     |start: &str, end: &str| (format!("{prefix}{start}").into(), format!("{prefix}{end}").into());
                 let null = ordering(&Scalar::Nothing, order.descending).unwrap_or_default();
                 let kind = &operand[..1];
+                let texts = decimal_text_ends(test, order, self.edition);
                 probes.push(TypeProbe {
                     path: test.path.clone(),
                     place,
                     operand_type,
                     of_operand_type: keys(kind, &format!("{kind}{PAST}")),
                     with_value: if order.descending { keys("", &null) } else { keys(&(null + PAST), PAST) },
+                    decimal_texts: texts.map(|(start, end)| keys(&start, &end)),
+                    conditions: tests.map(|test| FieldTest { path: PROBED_FIELD.to_owned(), ..test.clone() }).collect(),
                 });
             }
             prefix.push_str(&operand);
@@ -191,13 +218,33 @@ impl KeyFormat {
 
     /// The type of the `order_by` value at a place in the key of a visible row.
     pub fn type_in_key(&self, key: &[u8], place: usize) -> Option<JsonTypes> {
+        self.value_in_key(key, place).map(|json| JsonTypes::of(&json))
+    }
+
+    /// Whether the lookup leaves out a row whose decimal text meets its conditions. `keys` are the first ones of
+    /// [`TypeProbe::decimal_texts`]. If `more_follow`, any decimal text among them counts.
+    pub fn misses_decimal_text<'a>(
+        &self,
+        probe: &TypeProbe,
+        keys: impl Iterator<Item = &'a Bytes>,
+        more_follow: bool,
+    ) -> bool {
+        let is_decimal = |json: &Vec<u8>| json.get(1..json.len().saturating_sub(1)).and_then(Number::in_text).is_some();
+        let texts = keys.filter_map(|key| self.value_in_key(key, probe.place)).filter(is_decimal);
+        let document = |json: Vec<u8>| format!("{{\"{PROBED_FIELD}\":{}}}", String::from_utf8_lossy(&json)).into();
+        let documents: Vec<Bytes> = texts.map(document).collect();
+        !documents.is_empty() && (more_follow || pass_all(&probe.conditions, &documents, |_| None).contains(&true))
+    }
+
+    /// The JSON of the `order_by` value at a place in the key of a visible row.
+    fn value_in_key(&self, key: &[u8], place: usize) -> Option<Vec<u8>> {
         let after_tag = key.iter().position(|&byte| byte == b'}')? + 1;
         let values = key[after_tag..].split(|&byte| byte == b'/' || byte == SPELLING_START).next()?;
         let value = values.split(|&byte| byte == b':').nth(place + 1)?;
 
         let mut json = Vec::new();
         write_json(value, self.sources.first()?.order_by.get(place)?.descending, None, &mut json)?;
-        Some(JsonTypes::of(&json))
+        Some(json)
     }
 
     /// The place of a field in `order_by`. Sources may have different names for the field at one place.
@@ -313,6 +360,12 @@ fn ends(tests: &[(usize, &FieldTest)], order: &OrderBy, edition: Edition) -> Res
         if test.operand.trim_ascii() == b"null" {
             return refuse("have null as a bound: use a text, a number, true or false");
         }
+        if is_amount_in_text(&test.operand) && !order.is_extreme {
+            let remedy = order_as_numbers(&test.path);
+            return refuse(&format!(
+                "have an amount in a text as a bound, but texts sort by their characters: give a number, and {remedy}"
+            ));
+        }
         if *kind.get_or_insert_with(|| bound[..1].to_owned()) != bound[..1] {
             return refuse("have bounds of different types: use two texts or two numbers");
         }
@@ -331,6 +384,36 @@ fn ends(tests: &[(usize, &FieldTest)], order: &OrderBy, edition: Edition) -> Res
     // A missing bound is the first or last value of the other bound's type.
     let kind = kind.unwrap_or_default();
     Ok((start.unwrap_or_else(|| kind.clone()), end.unwrap_or_else(|| kind + PAST)))
+}
+
+/// Whether an operand is a decimal text with a fraction, which filters and expressions compare as a number.
+fn is_amount_in_text(operand: &[u8]) -> bool {
+    let text = operand.trim_ascii().strip_prefix(b"\"").and_then(|rest| rest.strip_suffix(b"\""));
+    text.is_some_and(|text| text.contains(&b'.') && Number::in_text(text).is_some())
+}
+
+/// The remedy for a field that holds decimal texts.
+fn order_as_numbers(path: &str) -> String {
+    format!("for texts such as \"9.50\", order the view by a computed field such as decimal(doc.{path})")
+}
+
+/// Like [`ends`], for the texts that can meet a condition with a number. `None` for any other condition, and if the keys
+/// have decimal texts as numbers.
+fn decimal_text_ends(test: &FieldTest, order: &OrderBy, edition: Edition) -> Option<(String, String)> {
+    if order.is_extreme || JsonTypes::of(&test.operand) != JsonTypes::NUMBER {
+        return None;
+    }
+
+    // A decimal text begins with a minus or a digit. One that equals a number is its shortest form with further zeros.
+    let (first, past) = if test.comparison == Comparison::Equal {
+        let number = matching_text(Scalar::Number(std::str::from_utf8(test.operand.trim_ascii()).ok()?))?;
+        (number.to_string(), format!("{number}{}", if number.contains('.') { "1" } else { ".1" }))
+    } else {
+        ("-".to_owned(), ":".to_owned())
+    };
+    let encoded = |text: String| ordering(&sort_value(&Scalar::Text(text.into()), edition), order.descending);
+    let (first, past) = (encoded(first)?, encoded(past)?);
+    Some(if order.descending { (past + PAST, first + PAST) } else { (first, past) })
 }
 
 /// The operand of a condition, as keys contain it.
@@ -490,6 +573,36 @@ mod tests {
     }
 
     #[test]
+    fn a_probe_finds_the_decimal_texts_that_a_condition_with_a_number_leaves_out() {
+        let user = || Lookup::of(["u"]);
+        for order_by in ["a", "-a"] {
+            let definition = definition("rekeyed", &[ordered_by("t", &[order_by])]);
+            let projector = Projector::compile(&definition, Edition::Current).expect("a definition");
+            let format = KeyFormat::of(&definition);
+
+            for (lookup, value, is_missed) in [
+                (user().above("a", 10), json!("20.00"), true),
+                (user().above("a", 10), json!("99"), true),
+                (user().below("a", 10), json!("-3"), true),
+                (user().above("a", 10), json!("9.50"), false),
+                (user().above("a", 10).below("a", 15), json!("20.00"), false),
+                (user().above("a", 10), json!("20 euros"), false),
+                (user().above("a", 10), json!(200), false),
+                (user().equal("a", 42), json!("42"), true),
+                (user().equal("a", 42.0), json!("42.00"), true),
+                (user().equal("a", 9.5), json!("9.50"), true),
+                (user().equal("a", 42), json!("42.01"), false),
+            ] {
+                let probe = &format.type_probes(&lookup).expect("probes")[0];
+                let (start, end) = probe.decimal_texts.as_ref().expect("a number has such texts");
+                let keys = keys_of(&projector, 0, b"k", &json!({"user": "u", "a": value}));
+                let found = keys.iter().filter(|key| start <= *key && *key < end);
+                assert_eq!(format.misses_decimal_text(probe, found, false), is_missed, "{order_by} {lookup:?} {value}");
+            }
+        }
+    }
+
+    #[test]
     fn a_lookup_decodes_the_source_and_the_element_under_a_tag_of_several_values() {
         let source = |table: &str, field: &str| json!({"table": table, "for_each": "items", "partition_by": ["items.shop", "day"], "order_by": [field]});
         let definition = definition("rekeyed", &[source("t", "at"), source("s", "time")]);
@@ -515,6 +628,7 @@ mod tests {
             (user().above("a", 1).at_least("a", 2), "two bounds on the same side"),
             (user().above("a", 1).below("a", "z"), "different types"),
             (user().equal("a", 1).below("a", 2), "give one value, or bounds"),
+            (user().above("a", "10.00"), "decimal(doc.a)"),
             (user().above("a", Value::Null), "null as a bound"),
             (user().equal("a", json!([1])), "must be JSON"),
             (user().equal("a", "x".repeat(3_000)), "too long"),

@@ -1,4 +1,4 @@
-//! The fields that the rows of a view can have, as far as its definition shows, and the warnings for filters.
+//! The fields that the rows of a view can have, as far as its definition shows, and the filters that they rule out.
 //!
 //! The shape errs on the side of a field: it rules one out only if no row can have it. The scan finds the other cases
 //! in the rows that it examines.
@@ -10,7 +10,7 @@ use super::definition::{Definition, Kind};
 use super::related::{Fetch, Join};
 use super::source::Source;
 
-/// Maximum number of fields that a warning lists.
+/// Maximum number of fields that a refusal lists.
 const LISTED_FIELDS_MAX: usize = 24;
 
 /// The fields of a view's rows.
@@ -58,14 +58,13 @@ impl RowShape {
     }
 
     /// Why a test cannot work in the view `name`, if the definition shows that.
-    pub fn warning(&self, name: &str, test: &Predicate<'_>) -> Option<String> {
+    pub fn refusal(&self, name: &str, test: &Predicate<'_>) -> Option<String> {
         let path = &test.written.path;
         let steps = &test.steps;
         if !self.fields.iter().any(|field| field.allows(steps)) {
             let fields = self.listed_fields();
             return Some(format!(
-                "the rows of {name} have no field {path}, only {fields}: filter by one of these, or add the field to the \
-                 view"
+                "the rows of {name} have no field {path}, only {fields}: name one of these, or add the field to the view"
             ));
         }
 
@@ -269,13 +268,13 @@ mod tests {
         RowShape::of(&Definition::parse(&format!("name = 'v'\n{definition}")).expect("a definition"))
     }
 
-    fn warning(shape: &RowShape, test: &str) -> Option<String> {
+    fn refusal(shape: &RowShape, test: &str) -> Option<String> {
         let tests = [test.parse().expect("a test")];
-        shape.warning("v", &RowFilter::new(&tests, |_| None).expect("a filter").tests()[0])
+        shape.refusal("v", &RowFilter::new(&tests, |_| None).expect("a filter").tests()[0])
     }
 
     #[test]
-    fn a_filter_that_the_definition_rules_out_gets_a_warning() {
+    fn a_filter_that_the_definition_rules_out_is_refused() {
         for (definition, test, expected) in [
             (ORDERS, "status != paid", "the rows of v have no field status, only id, user, to.city, items,"),
             (ORDERS, "to.zip absent", "no field to.zip"),
@@ -289,13 +288,13 @@ mod tests {
             (PARTS, "n > 0", "no field n, only base, stock.n:"),
             (PARTS, "stock.m > 0", "no field stock.m"),
         ] {
-            let warning = warning(&shape(definition), test);
-            assert!(warning.as_ref().is_some_and(|warning| warning.contains(expected)), "{test}: {warning:?}");
+            let cause = refusal(&shape(definition), test);
+            assert!(cause.as_ref().is_some_and(|cause| cause.contains(expected)), "{test}: {cause:?}");
         }
     }
 
     #[test]
-    fn a_filter_that_a_row_could_answer_gets_no_warning() {
+    fn a_filter_that_a_row_could_answer_is_accepted() {
         let whole = r#"kind = "rekeyed"
             sources = [{ table = "orders", partition_by = "user" }]"#;
         let elements = r#"kind = "rekeyed"
@@ -324,7 +323,7 @@ mod tests {
             (whole, &["any.thing = 1"]),
         ] {
             let shape = shape(definition);
-            tests.iter().for_each(|test| assert_eq!(warning(&shape, test), None, "{test}"));
+            tests.iter().for_each(|test| assert_eq!(refusal(&shape, test), None, "{test}"));
         }
         assert!(!gives_number("sum(a) > 1 ? 'many' : max(b)") && !gives_number("count > 1"));
     }

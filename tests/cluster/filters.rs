@@ -90,7 +90,8 @@ async fn a_filtered_scan_equals_the_whole_scan_without_the_other_rows() {
         (ScanBounds::Prefix("{1".into()), "prefix=%7B1"),
     ];
     for (bounds, query) in selections {
-        for (reverse, rows_max) in [(false, 3), (true, 2)] {
+        // Only the keys of one tag have an order.
+        for (reverse, rows_max) in [(false, 3), (matches!(bounds, ScanBounds::Tag(_)), 2)] {
             let request = ScanRequest { bounds: bounds.clone(), reverse, ..ScanRequest::default() };
             let all = table.scan_with(request.clone()).collect().await.expect("rows");
 
@@ -184,8 +185,6 @@ async fn warnings_by_http(cluster: &Cluster, query: &str) -> Vec<String> {
         let page = ask(cluster.node(node).http, &request, &[], b"").await.json();
         assert!(page["rows"].is_array(), "{request}: {page}");
         warnings.extend(page["warnings"].as_array().into_iter().flatten().map(Value::to_string));
-        // Each page with such a row has this one.
-        warnings.dedup_by(|later, earlier| later == earlier && later.contains("rows without a value"));
 
         let Some(next) = page["cursor"].as_str() else { return warnings };
         next.clone_into(&mut cursor);
@@ -195,7 +194,7 @@ async fn warnings_by_http(cluster: &Cluster, query: &str) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
-async fn a_filter_gets_one_warning_if_no_row_of_any_page_or_shard_could_answer_it() {
+async fn a_filter_is_judged_by_the_rows_of_all_pages_and_shards() {
     let cluster = Cluster::relaxed(3).await;
     cluster.create_hash_table("t", 4).await;
     let table = connect(&cluster).await.table("t");
@@ -215,24 +214,20 @@ async fn a_filter_gets_one_warning_if_no_row_of_any_page_or_shard_could_answer_i
         ("items.id = tea", 1, None),
         ("cupon absent", 40, Some("no examined row has the field cupon")),
         ("items.name = tea", 0, Some("no examined row has the field items.name")),
-        ("total = true", 0, Some("total holds texts in the examined rows, but is compared with a boolean")),
+        ("at > 30", 9, None),
     ] {
         let check = |warnings: &[String]| {
             assert_eq!(warnings.len(), usize::from(warning.is_some()), "{test}: {warnings:?}");
             assert!(warning.is_none_or(|warning| warnings[0].contains(warning)), "{test}: {warnings:?}");
         };
-        for reverse in [false, true] {
-            let request = ScanRequest { rows_max: 1, reverse, ..ScanRequest::default() };
-            let mut scan = table.scan_with(request).filter(tests(&[test]));
-            let mut found = 0;
-            while let Some(page) = scan.next_page().await.expect("a page") {
-                found += page.body.count;
-            }
-            assert_eq!(found, count, "{test}");
-            check(scan.warnings());
-            let query = format!("limit=2&reverse={reverse}&filter={}", encoded(test.as_bytes()));
-            check(&warnings_by_http(&cluster, &query).await);
+        let mut scan = table.scan_with(ScanRequest { rows_max: 1, ..ScanRequest::default() }).filter(tests(&[test]));
+        let mut found = 0;
+        while let Some(page) = scan.next_page().await.expect("a page") {
+            found += page.body.count;
         }
+        assert_eq!(found, count, "{test}");
+        check(scan.warnings());
+        check(&warnings_by_http(&cluster, &format!("limit=2&filter={}", encoded(test.as_bytes()))).await);
 
         let printed = cluster.trivet(&["scan", "t", "--filter", test, "--count", "-ojson"]);
         check(&printed.err.lines().map(str::to_owned).collect::<Vec<_>>());
@@ -243,11 +238,76 @@ async fn a_filter_gets_one_warning_if_no_row_of_any_page_or_shard_could_answer_i
     assert_eq!(stopped.err.matches("warning: no examined row").count(), 1, "{stopped:?}");
     // The only row with a coupon lies beyond the bounds.
     assert_eq!(warnings_by_http(&cluster, "prefix=2&filter=coupon%3Dx").await.len(), 1);
+
+    let cause = "total holds texts in the examined rows, but is compared with a boolean";
+    let error = table.scan(ScanBounds::All).filter(tests(&["total = true"])).limit(1).collect().await.expect_err(cause);
+    assert!(error.reason == Reason::InvalidRequest && error.message.contains(cause), "{error}");
+    assert_refused(&cluster, &["scan", "t", "--filter", "total = true", "--count"], cause);
+}
+
+#[track_caller]
+fn assert_refused(cluster: &Cluster, command: &[&str], cause: &str) {
+    let printed = cluster.trivet(command);
+    assert!(printed.code != 0 && printed.out.is_empty() && printed.err.contains(cause), "{command:?}: {printed:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
-async fn a_view_warns_of_filters_and_conditions_that_cannot_work_and_a_missing_match_is_absent() {
+async fn only_sorted_keys_have_last_rows() {
+    let cluster = Cluster::of(1).await;
+    let client = shop(&cluster, "pages", PAGES).await;
+    client.admin().create_view(NewView::of(DAYS)).await.expect("created");
+    client.admin().wait_for_view("days", Duration::from_secs(60)).await.expect("ready");
+
+    assert_refused(&cluster, &["scan", "orders", "--reverse", "--limit", "3"], "sorted only within a tag");
+    assert_refused(&cluster, &["scan", "orders", "--reverse", "--from", "2"], "sorted only within a tag");
+    assert_refused(&cluster, &["scan", "pages", "--reverse"], "sorted only within a partition");
+    for (table, bounds, field, last) in
+        [("pages", ScanBounds::Tag("1".into()), "id", 6), ("days", ScanBounds::All, "day", 3)]
+    {
+        let rows = client.table(table).scan(bounds).reverse().limit(1).collect().await.expect("rows");
+        assert_eq!(document(&rows[0])[field], last);
+    }
+
+    // A cursor still leads back to the page before it.
+    let orders = client.table("orders");
+    let request = ScanRequest { rows_max: 2, ..ScanRequest::default() };
+    let mut first = orders.scan_page(request.clone()).await.expect("a page").body;
+    let back = orders.scan_page(ScanRequest { reverse: true, cursor: first.cursor, ..request }).await.expect("a page");
+    first.rows.reverse();
+    assert_eq!(back.body.rows, first.rows);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_lookup_with_a_number_is_refused_if_it_would_leave_out_a_decimal_text() {
+    let cluster = Cluster::of(1).await;
+    let definition = "name = 'priced'\nkind = 'rekeyed'\nshards = 1\n[[sources]]\ntable = 'orders'\n\
+        partition_by = 'user'\norder_by = ['price']";
+    let orders = shop(&cluster, "priced", definition).await.table("orders");
+    for (user, prices) in
+        [("texts", json!(["9.50", "20.00"])), ("mixed", json!([30, "20.00"])), ("odd", json!([30, "n/a", "9.50"]))]
+    {
+        for (place, price) in prices.as_array().expect("a list").iter().enumerate() {
+            let order = json!({"user": user, "price": price});
+            orders.put(format!("{user}{place}"), order.to_string()).await.expect("written");
+        }
+    }
+
+    for (user, condition) in
+        [("texts", "price > 10"), ("texts", r#"price > "10.00""#), ("mixed", "price > 10"), ("mixed", "price = 20")]
+    {
+        assert_refused(&cluster, &["lookup", "priced", user, "--where", condition], "decimal(doc.price)");
+    }
+    for (user, condition, count) in [("mixed", "price > 25", 1), ("odd", "price > 10", 1), ("1", "price > 10", 0)] {
+        let printed = cluster.trivet(&["lookup", "priced", user, "--where", condition, "--count", "-ojson"]);
+        assert_eq!(printed.json()["count"], count, "{user}: {condition}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_view_refuses_filters_conditions_and_exports_that_cannot_work_and_a_missing_match_is_absent() {
     let cluster = Cluster::of(1).await;
     let definition = "name = 'mine'\nkind = 'rekeyed'\nshards = 1\n[[sources]]\ntable = 'orders'\n\
         partition_by = 'user'\norder_by = ['day', 'rank']\ninclude = ['id', 'line', 'note']\n\
@@ -261,20 +321,31 @@ async fn a_view_warns_of_filters_and_conditions_that_cannot_work_and_a_missing_m
         (&["1", "--filter", "line = null"], 6, ""),
         (&["1", "--filter", "line present"], 1, ""),
         (&["1", "--filter", "note present"], 0, ""),
-        (&["1", "--filter", "day != 1"], 0, "the rows of mine have no field day, only id, line, note:"),
-        (&["nobody", "--filter", "day = 1"], 0, "no field day"),
         (&["1", "--filter", "line.sum > 1"], 0, "no examined row has the field line.sum"),
         (&["1", "--where", "day > 3"], 0, ""),
         (&["nobody", "--where", "day > a"], 0, ""),
-        (&["1", "--where", "day > 2026-03-01"], 0, "day holds numbers in this partition, but is compared with a text"),
         (&["1", "--where", "day = 3", "--where", "rank > a"], 0, ""),
-        (&["1", "--where", "day = 3", "--where", "rank = 1"], 0, "rank holds texts in this partition"),
+        (&["1", "--where", "day = 2", "--where", "rank = 1"], 0, ""),
     ] {
         let printed = cluster.trivet(&[&["lookup", "mine", "--count", "-ojson"], arguments].concat());
         assert_eq!(printed.err.lines().count(), usize::from(!warning.is_empty()), "{arguments:?}: {printed:?}");
         assert!(printed.err.contains(warning), "{arguments:?}: {printed:?}");
         assert_eq!(printed.json()["count"], count, "{arguments:?}");
     }
+
+    for (arguments, cause) in [
+        (&["1", "--filter", "day != 1"][..], "the rows of mine have no field day, only id, line, note:"),
+        (&["nobody", "--filter", "day = 1"], "no field day"),
+        (&["1", "--filter", "id > soon"], "id holds numbers in the examined rows"),
+        (&["1", "--where", "day > 2026-03-01"], "day holds numbers in this partition, but is compared with a text"),
+        (&["1", "--where", "day = 3", "--where", "rank = 1"], "rank holds texts in this partition"),
+    ] {
+        assert_refused(&cluster, &[&["lookup", "mine"], arguments].concat(), cause);
+    }
+
+    assert_refused(&cluster, &["export", "mine", "--format", "csv", "--fields", "id,day"], "no field day");
+    let exported = cluster.trivet(&["export", "mine", "--format", "csv", "--fields", "id,note,line.order"]).ok();
+    assert!(exported.contains(",4,,4\n"), "{exported}");
 }
 
 /// Six orders of the user 1, on three days. Only the fourth has a line.
@@ -367,9 +438,10 @@ async fn large_fetched_fields_shorten_pages_and_cursors_reveal_no_joined_key() {
     let view = client.table("pages").at(ReadLevel::Linearizable);
     let is_revealing = |cursor: &Bytes| String::from_utf8_lossy(cursor).contains("secret");
 
-    for (mut scan, expected) in
-        [(view.scan(ScanBounds::All), [1, 2, 3, 4, 5, 6]), (view.scan(ScanBounds::All).reverse(), [6, 5, 4, 3, 2, 1])]
-    {
+    for (mut scan, expected) in [
+        (view.scan(ScanBounds::All), [1, 2, 3, 4, 5, 6]),
+        (view.scan(ScanBounds::Tag("1".into())).reverse(), [6, 5, 4, 3, 2, 1]),
+    ] {
         let mut ids = Vec::new();
         while let Some(page) = scan.next_page().await.expect("a page") {
             assert!(page.body.rows.len() <= 3 && !page.body.cursor.iter().any(is_revealing));

@@ -107,7 +107,7 @@ async fn views_are_read_by_value_and_lose_their_rows_when_these_expire() {
             "at>=2026-03-02",
             form,
         ]);
-        assert!(none.code == 0 && none.err.contains("at holds numbers in this partition"), "{none:?}");
+        assert!(none.code == 1 && none.err.contains("at holds numbers in this partition"), "{none:?}");
     }
 
     // A row that expires while the views are paused and the source changes its leader.

@@ -99,7 +99,8 @@ async fn a_scan_returns_each_key_once_while_shards_are_merged_and_replicas_moved
     create_range_table(&cluster, "ordered").await;
     for (table, ordered) in [("t", false), ("ordered", true)] {
         let keys = fill(&cluster, table).await;
-        for reverse in [false, true] {
+        // Only a range table can be read from its end.
+        for reverse in [false, true].into_iter().filter(|reverse| ordered || !reverse) {
             while in_order(&cluster, table).await.len() < 4 {
                 split_first(&cluster, table).await;
             }

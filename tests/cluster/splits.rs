@@ -143,7 +143,8 @@ async fn a_scan_returns_each_key_once_while_shards_are_split() {
     create_range_table(&cluster, "ordered").await;
     for (table, ordered) in [("t", false), ("ordered", true)] {
         let keys = fill(&cluster, table).await;
-        for reverse in [false, true] {
+        // Only a range table can be read from its end.
+        for reverse in [false, true].into_iter().filter(|reverse| ordered || !reverse) {
             scan_while(&cluster, (table, ordered, reverse), &keys, async |turn| {
                 if turn % 3 == 0 {
                     split_one(&cluster, table).await;

@@ -14,7 +14,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet_base::keyspace::Layout;
+use trivet_base::keyspace::{Layout, ScanCursor};
 use trivet_base::runtime::{Clock, sleep};
 use trivet_base::types::{
     Answer, Error, Page, Partitioning, ReadLevel, Request, Response, Result, ScanBounds, ScanRequest, ShardId, TableId,
@@ -60,7 +60,13 @@ impl Worker {
         });
         let mut walking = Walking { reverse: self.random.per_mille(400), level, pages: Vec::new() };
         let splits = self.report.counted("splits");
+        // A hash table has no last rows, so a scan can go backwards only from a cursor.
         let mut cursor = None;
+        if walking.reverse {
+            let Ok(details) = self.client.admin().table(table.name()).await else { return };
+            let layout = Layout { table: details.table.id, partitioning: Partitioning::Hash };
+            cursor = Some(ScanCursor { next: layout.table_range().1 }.encode(&layout, &ScanBounds::All, true));
+        }
         loop {
             let request = ScanRequest {
                 bounds: ScanBounds::All,

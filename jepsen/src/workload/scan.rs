@@ -85,7 +85,7 @@ impl Workload for Scans {
                         if worker.random.random_range(0..100) < 91 {
                             churn(&mut worker, table_access, table).await;
                         } else {
-                            let reverse = worker.random.random_range(0..3) == 0;
+                            let reverse = worker.random.random_range(0..3) == 0 && table == TABLES[1];
                             let ways: Vec<Access> = (0..table_access.nodes())
                                 .map(|node| table_access.bound(node))
                                 .chain([table_access.routing()])

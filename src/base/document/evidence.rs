@@ -1,10 +1,11 @@
-//! Collects the types that a scan meets at the paths of its filter, and warns of tests that no row could answer.
+//! Collects the types that a scan meets at the paths of its filter, and finds the tests that no row could answer.
 
 use super::FILTER_TESTS_MAX;
 use super::filter::RowFilter;
 use super::json_types::JsonTypes;
 use super::predicate::Predicate;
 use super::shared_lists::{self, places};
+use crate::types::{Error, Result};
 
 /// In the byte of a test: at least one row was examined.
 const EXAMINED: u8 = 1 << 6;
@@ -33,35 +34,32 @@ impl Evidence {
         self.seen
     }
 
-    /// Ends the doubts about one test of the filter, which has a warning already.
-    pub fn settle(&mut self, place: usize) {
-        self.seen[place] |= JsonTypes::ALL.bits();
-    }
-
-    /// Whether each test has met its field with the types of its operands.
+    /// Whether each test has met its field with a type that it can compare.
     pub fn is_settled(&self, filter: &RowFilter<'_>) -> bool {
-        self.of_tests(filter).all(|(test, bits)| {
-            let found = JsonTypes::from_bits(bits);
-            !found.is_empty() && found.contains(test.operand_types - JsonTypes::NULL)
-        })
+        self.of_tests(filter).all(|(test, bits)| is_answered(test, JsonTypes::from_bits(bits)))
     }
 
-    /// The warnings that hold for the rows so far. A further row can disprove them.
-    pub fn doubts(&self, filter: &RowFilter<'_>) -> Vec<String> {
-        let examined = self.of_tests(filter).filter(|(_, bits)| bits & EXAMINED != 0);
-        let doubts = examined.filter_map(|(test, bits)| match JsonTypes::from_bits(bits) {
-            found if found.is_empty() => {
-                Some(format!("no examined row has the field {}: check its name in the filter", test.written.path))
-            }
-            found => found.mismatch(test.operand_types, &test.written.path, "the examined rows"),
-        });
-        doubts.collect()
+    /// Refuses, with `INVALID_REQUEST`, a test whose field has had values, but none that it can compare. A further row
+    /// can have one, so this is for the end of a scan.
+    pub fn check_types(&self, filter: &RowFilter<'_>) -> Result<()> {
+        let found = self.of_tests(filter).map(|(test, bits)| (test, JsonTypes::from_bits(bits)));
+        let mut unanswered = found.filter(|(test, found)| !is_answered(test, *found));
+        let cause = unanswered
+            .find_map(|(test, found)| found.mismatch(test.operand_types, &test.written.path, "the examined rows"));
+        cause.map_or(Ok(()), |cause| Err(Error::invalid(cause)))
+    }
+
+    /// A warning for each field that no row has had so far. Its name can be misspelt, or the field can be rare.
+    pub fn missing_fields(&self, filter: &RowFilter<'_>) -> Vec<String> {
+        let missing = self.of_tests(filter).filter(|(_, bits)| *bits == EXAMINED);
+        let paths = missing.map(|(test, _)| &test.written.path);
+        paths.map(|path| format!("no examined row has the field {path}: check its name in the filter")).collect()
     }
 
     /// A warning for each test that a row of this page may have passed by another element than an earlier test.
     pub fn shared_lists(&self, filter: &RowFilter<'_>) -> Vec<String> {
         let tests = places(self.shared_lists).map(|place| &filter.tests()[place]);
-        tests.filter(|test| !test.has_warning).map(shared_lists::warning).collect()
+        tests.map(shared_lists::warning).collect()
     }
 
     /// Notes a row that has passed. `in_lists` has a bit for each test whose path has led through a list.
@@ -76,4 +74,10 @@ impl Evidence {
     fn of_tests<'f, 'a>(&self, filter: &'f RowFilter<'a>) -> impl Iterator<Item = (&'f Predicate<'a>, u8)> {
         filter.tests().iter().zip(self.seen)
     }
+}
+
+/// Whether a field with these types can be compared with an operand of the test.
+fn is_answered(test: &Predicate<'_>, found: JsonTypes) -> bool {
+    let operands = test.operand_types - JsonTypes::NULL;
+    !found.is_empty() && (operands.is_empty() || operands - found != operands)
 }

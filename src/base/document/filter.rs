@@ -68,11 +68,6 @@ impl<'a> RowFilter<'a> {
         &self.tests
     }
 
-    /// The tests, for a view to adapt them to its rows.
-    pub fn tests_mut(&mut self) -> &mut [Predicate<'a>] {
-        &mut self.tests
-    }
-
     /// Whether a value is a JSON object that passes all tests. Adds the types at the paths to `evidence`.
     pub fn passes(&self, value: &[u8], evidence: &mut Evidence) -> bool {
         let findings = self.in_document(value);

@@ -1,4 +1,4 @@
-//! Sets of JSON types, and the warning for a comparison of different types.
+//! Sets of JSON types, and the refusal of a comparison of different types.
 
 use std::ops::{BitOr, Sub};
 
@@ -54,7 +54,7 @@ impl JsonTypes {
         (other - self).is_empty()
     }
 
-    /// The warning for a field that holds these types, if an operand has another one. `rows` says where the field holds
+    /// Why a field that holds these types cannot be compared with an operand of another one. `rows` says where it holds
     /// them. Null fits every type, and a list has the types of its elements, so neither counts.
     pub fn mismatch(self, operands: JsonTypes, path: &str, rows: &str) -> Option<String> {
         let held = self - JsonTypes::NULL - JsonTypes::LIST;
@@ -65,8 +65,9 @@ impl JsonTypes {
 
         let advice = match held - JsonTypes::OBJECT {
             scalars if scalars.is_empty() => "name a field inside it".to_owned(),
-            JsonTypes::TEXT if given == JsonTypes::NUMBER => {
-                "give a text in double quotes, and note that texts sort by their characters".to_owned()
+            JsonTypes::TEXT if given == JsonTypes::NUMBER => "give a text in double quotes".to_owned(),
+            JsonTypes::NUMBER if given == JsonTypes::TEXT => {
+                "give a number, and a time in the unit of the field, such as milliseconds since 1970".to_owned()
             }
             scalars => format!("give {}", scalars.names(false).join(" or ")),
         };

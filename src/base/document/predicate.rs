@@ -25,8 +25,6 @@ pub struct Predicate<'a> {
     pub steps: Vec<String>,
     /// The types of its operands.
     pub operand_types: JsonTypes,
-    /// Whether the definition of a view gives the test a warning, which makes those from rows needless.
-    pub has_warning: bool,
     /// Sorted, and in the form in which they are compared.
     texts: Vec<Cow<'a, [u8]>>,
     /// Sorted.
@@ -50,7 +48,6 @@ impl<'a> Predicate<'a> {
             written,
             steps: path::steps(&written.path).map_err(|cause| refuse(format!("the path {cause}")))?,
             operand_types: JsonTypes::default(),
-            has_warning: false,
             texts: Vec::new(),
             numbers: Vec::new(),
             decimal_texts: Vec::new(),

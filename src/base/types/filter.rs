@@ -36,7 +36,7 @@ impl ScanBounds {
     /// passes no test. The nodes still read all rows within the bounds.
     ///
     /// A path also leads into lists: a comparison passes if any element passes, and `!=` if no element
-    /// is equal. A test that cannot work gives a [warning](super::Page::warnings).
+    /// is equal. The nodes refuse a test that cannot work with `INVALID_REQUEST`.
     pub fn filter(self, tests: impl IntoIterator<Item = FieldTest>) -> ScanBounds {
         let tests: Vec<FieldTest> = self.tests().iter().cloned().chain(tests).collect();
         if tests.is_empty() {

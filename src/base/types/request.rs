@@ -292,7 +292,7 @@ pub struct Page {
     pub cursor: Option<Bytes>,
     /// In a page of a lookup: the decoded key of each row.
     pub view_keys: Option<Vec<ViewKey>>,
-    /// Why the filter or the conditions of the lookup cannot work as written. One page of the scan has each warning.
+    /// Why the filter may not mean what was intended, such as a field that no row has.
     pub warnings: Vec<String>,
     /// Warnings that hold for all rows which the scan has examined so far. A later page can disprove them, so report them
     /// only if the scan stops here. The last page has none, because they have become `warnings`.

@@ -240,6 +240,8 @@ impl Orders {
                 Err(error) if matches!(error.reason, Reason::UnknownTable | Reason::PermissionDenied) => {
                     return Ok(None);
                 }
+                // The list has only the fixed fields of orders.
+                Err(error) if error.reason == Reason::InvalidRequest => return Ok(Some(false)),
                 page => page?.body,
             };
             if page.count > 0 || page.cursor.is_none() {

@@ -49,7 +49,7 @@ impl Scan {
         self
     }
 
-    /// Scans in descending order.
+    /// Scans in descending order. In a hash table or a view, the bounds must lie within one tag.
     pub fn reverse(mut self) -> Scan {
         self.request.reverse = true;
         self
@@ -87,7 +87,7 @@ impl Scan {
         Ok(Some(page))
     }
 
-    /// Why the filter, or the conditions of the lookup, cannot work as written. The list is complete when the scan has
+    /// Why the filter may not mean what was intended, such as a field that no row has. The list is complete when the scan has
     /// reached its end or its limit. The scan also logs each warning once, with `tracing` at the level `WARN`.
     pub fn warnings(&self) -> &[String] {
         &self.warnings

@@ -1,8 +1,10 @@
-//! Applies the filter of a scan to one page, and warns of tests that cannot work.
+//! Applies the filter of a scan to one page, and refuses tests that cannot work.
 //!
-//! The first page has the warnings that follow from a view's definition. The others follow from the rows of the whole
-//! scan, so the cursor carries the [`Evidence`] from page to page and from node to node. A cursor without evidence means
-//! that no doubt is left. So a filter that works has ordinary cursors.
+//! A view's definition rules some tests out before a row is read. A comparison across types shows only in the rows of the
+//! whole scan, so its last page fails. For that, the cursor carries the [`Evidence`] from page to page and from node to
+//! node. A cursor without evidence means that no doubt is left. So a filter that works has ordinary cursors.
+//!
+//! A field that no row has gets only a warning, because a rare field looks like a misspelt one.
 
 use bytes::Bytes;
 use trivet_base::catalog::TableEntry;
@@ -18,8 +20,6 @@ pub(super) struct PageFilter<'a> {
     tests: &'a [FieldTest],
     filter: RowFilter<'a>,
     evidence: Evidence,
-    /// The warnings from the view's definition, if this is the first page.
-    warnings: Vec<String>,
 }
 
 impl Router {
@@ -47,22 +47,17 @@ impl<'a> PageFilter<'a> {
     /// `view` is the name and the shape of the scanned view.
     pub(super) fn new(scan: &'a ScanRequest, view: Option<(&str, &RowShape)>) -> Result<PageFilter<'a>> {
         let tests = scan.bounds.tests();
-        let mut filter = RowFilter::new(tests, sort_text)?;
+        let filter = RowFilter::new(tests, sort_text)?;
+        if let Some((name, shape)) = view
+            && let Some(cause) = filter.tests().iter().find_map(|test| shape.refusal(name, test))
+        {
+            return Err(Error::invalid(cause));
+        }
 
-        let mut evidence = scan.cursor.as_ref().map_or_else(Evidence::default, |cursor| {
+        let evidence = scan.cursor.as_ref().map_or_else(Evidence::default, |cursor| {
             CursorEvidence::in_cursor(cursor, tests).map_or_else(Evidence::settled, Evidence::from_bytes)
         });
-        let mut warnings = Vec::new();
-        if let Some((name, shape)) = view {
-            for (place, test) in filter.tests_mut().iter_mut().enumerate() {
-                if let Some(warning) = shape.warning(name, test) {
-                    warnings.extend(scan.cursor.is_none().then_some(warning));
-                    test.has_warning = true;
-                    evidence.settle(place);
-                }
-            }
-        }
-        Ok(PageFilter { tests, filter, evidence, warnings })
+        Ok(PageFilter { tests, filter, evidence })
     }
 
     /// Whether a row within the bounds of the scan passes.
@@ -78,20 +73,17 @@ impl<'a> PageFilter<'a> {
         CursorEvidence::new(self.tests, self.evidence.to_bytes()).add_to(&cursor)
     }
 
-    /// Adds the warnings to a page that has its cursor. `is_own` is false if another node has built the page, which has
-    /// received the evidence of this one.
-    pub(super) fn add_warnings(&self, page: &mut Page, is_own: bool) {
-        let mut warnings = self.warnings.clone();
-        warnings.extend(self.evidence.shared_lists(&self.filter));
-        warnings.append(&mut page.warnings);
-        if is_own {
-            let doubts = self.evidence.doubts(&self.filter);
-            match page.cursor {
-                Some(_) => page.provisional_warnings = distinct(doubts),
-                None => warnings.extend(doubts),
-            }
+    /// Adds the warnings to a page that has its cursor. Fails at the end of a scan that has compared across types.
+    pub(super) fn finish(&self, page: &mut Page) -> Result<()> {
+        let missing = distinct(self.evidence.missing_fields(&self.filter));
+        page.warnings = distinct(self.evidence.shared_lists(&self.filter));
+        if page.cursor.is_some() {
+            page.provisional_warnings = missing;
+            return Ok(());
         }
-        page.warnings = distinct(warnings);
+
+        page.warnings.extend(missing);
+        self.evidence.check_types(&self.filter)
     }
 }
 
@@ -118,7 +110,7 @@ mod tests {
     }
 
     /// The pages of a scan that examines one of these rows for each page.
-    fn pages(tests: &[&str], rows: &[&str]) -> Vec<Page> {
+    fn pages(tests: &[&str], rows: &[&str]) -> Result<Vec<Page>> {
         let mut pages: Vec<Page> = Vec::new();
         for row in rows {
             let scan = scan(tests, pages.last().and_then(|page| page.cursor.clone()));
@@ -126,10 +118,10 @@ mod tests {
             let count = filter.passes(row.as_bytes()).into();
             let cursor = (pages.len() + 1 < rows.len()).then(|| filter.extend("position".into()));
             let mut page = Page { count, cursor, ..Page::default() };
-            filter.add_warnings(&mut page, true);
+            filter.finish(&mut page)?;
             pages.push(page);
         }
-        pages
+        Ok(pages)
     }
 
     fn warning_counts(pages: &[Page]) -> Vec<(usize, usize)> {
@@ -139,10 +131,21 @@ mod tests {
     #[test]
     fn a_doubt_becomes_a_warning_only_if_no_page_disproves_it() {
         let rows = ["{}", r#"{"a": 1}"#, "{}"];
-        let disproved = pages(&["a = 1"], &rows);
+        let disproved = pages(&["a = 1"], &rows).expect("pages");
         assert_eq!(warning_counts(&disproved), [(0, 1), (0, 0), (0, 0)]);
         assert_eq!(disproved[1].cursor, Some("position".into()));
-        assert_eq!(warning_counts(&pages(&["a > x", "a < y"], &rows)), [(0, 1), (0, 1), (1, 0)]);
+        let missing = pages(&["b > x", "b < y"], &rows).expect("pages");
+        assert_eq!(warning_counts(&missing), [(0, 1), (0, 1), (1, 0)]);
+    }
+
+    #[test]
+    fn a_comparison_across_types_is_refused_unless_some_page_has_a_value_that_fits() {
+        let error = pages(&["a > x"], &["{}", r#"{"a": 1}"#, "{}"]).expect_err("only numbers");
+        assert!(error.message.contains("a holds numbers"), "{error}");
+
+        let odd = pages(&["a > 1"], &[r#"{"a": "none"}"#, r#"{"a": 2}"#, r#"{"a": true}"#]).expect("pages");
+        assert_eq!(odd.iter().map(|page| page.count).sum::<u64>(), 1);
+        assert_eq!(warning_counts(&odd), [(0, 0); 3]);
     }
 
     #[test]
@@ -153,7 +156,7 @@ mod tests {
             (["items.n = 1", "items.n = 9"], 0),
             (["items.n = 1", "items.n != 2"], 0),
         ] {
-            let found = pages(&tests, &list);
+            let found = pages(&tests, &list).expect("pages");
             assert_eq!((found[0].count, found[0].warnings.len()), (1, warnings), "{tests:?}");
         }
     }

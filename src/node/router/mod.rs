@@ -13,7 +13,7 @@
 //! - `budget`: limits the memory of reads of many keys.
 //! - `paging`: scans, page by page; `changes`: the changes of a table, page by page.
 //! - `lookup`: scans of a view that select rows by their values; `selection`: which rows a page shows;
-//!   `filtering`: its filter, with the warnings; `view_formats`: the keys and fields of each view.
+//!   `ordering`: its direction; `filtering`: its filter, with the refusals; `view_formats`: the keys and fields of each view.
 //! - `freshness`: the age of a replica of a view, and the wait until it is fresh enough for a read; `newest`: the
 //!   newest versions of the view's sources; `view_proofs`: whether a replica has reached them; `view_spans`: which of
 //!   them need no update of the replica; `view_recovery`: whether it may show writes that the sources have lost.
@@ -51,6 +51,7 @@ mod lookup;
 pub mod metrics;
 mod names;
 mod newest;
+mod ordering;
 mod paging;
 mod roles;
 mod route_failures;

@@ -107,8 +107,7 @@ impl Router {
                     served.body
                 }
                 // The other node has built a complete page, including the cursor.
-                Routed::There(Response::Page(mut answer)) => {
-                    selection.add_warnings(&mut answer.body, false);
+                Routed::There(Response::Page(answer)) => {
                     return Ok(Answer {
                         header: after_empty_pages(answer.header, header, has_cuts),
                         body: answer.body,
@@ -127,7 +126,7 @@ impl Router {
         }
 
         page.cursor = unread.position().map(|next| selection.cursor_at(next));
-        selection.add_warnings(&mut page, true);
+        selection.finish(&mut page)?;
         if page.count == 0 && planted::is(Bug::EmptyPageEndsScan) {
             page.cursor = None;
         }
@@ -150,6 +149,7 @@ impl Router {
             layout.scan_range(scan.bounds.unfiltered())?
         };
 
+        self.check_order(entry, scan, &scanned.ranges)?;
         let begun = match &scan.cursor {
             Some(bytes) => Some(ScanCursor::decode(bytes, layout, &scan.bounds, scan.reverse)?.next),
             None => None,

@@ -95,7 +95,7 @@ impl<'a> PageSelection<'a> {
             if !self.shows_key(&key) {
                 continue;
             }
-            // The filter comes second, because its warnings must reveal nothing about rows beyond the bounds.
+            // The filter comes second, because its refusals must reveal nothing about rows beyond the bounds.
             if self.filter.as_mut().is_some_and(|filter| !filter.passes(version.value.as_deref().unwrap_or_default())) {
                 continue;
             }
@@ -127,11 +127,9 @@ impl<'a> PageSelection<'a> {
         }
     }
 
-    /// See [`PageFilter::add_warnings`].
-    pub(super) fn add_warnings(&self, page: &mut Page, is_own: bool) {
-        if let Some(filter) = &self.filter {
-            filter.add_warnings(page, is_own);
-        }
+    /// See [`PageFilter::finish`].
+    pub(super) fn finish(&self, page: &mut Page) -> Result<()> {
+        self.filter.as_ref().map_or(Ok(()), |filter| filter.finish(page))
     }
 
     /// Subtracts a read from the budget, and sets the length of the next one.

@@ -58,7 +58,8 @@ impl Actor {
             0..2 => self.get(view, level).await,
             2..6 => self.look_up(view, tag, scan).await,
             6..8 => self.scan(view, ScanRequest { bounds: ScanBounds::Tag(tag.into()), ..scan }).await,
-            _ => self.scan(view, scan).await,
+            // Only a partition has an order.
+            _ => self.scan(view, ScanRequest { reverse: false, ..scan }).await,
         };
 
         let Err(error) = read else { return };

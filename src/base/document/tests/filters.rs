@@ -201,7 +201,7 @@ fn in_takes_a_bounded_list_of_scalars() {
 }
 
 #[test]
-fn a_test_is_doubted_if_its_field_was_always_missing_or_of_another_type() {
+fn a_test_is_refused_if_its_field_always_had_another_type_and_doubted_if_it_was_missing() {
     let rows = [r#"{"at": 5, "zip": null, "tags": [], "to": {}}"#, r#"{"at": 6, "zip": "01", "note": null}"#, "7"];
     for (test, doubt) in [
         ("stauts = paid", Some("no examined row has the field stauts")),
@@ -211,6 +211,7 @@ fn a_test_is_doubted_if_its_field_was_always_missing_or_of_another_type() {
         ("zip in 01,10115", None),
         ("at = \"5\"", None),
         ("to = 1", Some("name a field inside it")),
+        ("at in 5,soon", None),
         ("at > 100", None),
         ("at = null", None),
         ("zip = x", None),
@@ -221,12 +222,14 @@ fn a_test_is_doubted_if_its_field_was_always_missing_or_of_another_type() {
         let tests = [test.parse().expect("a test")];
         let filter = RowFilter::new(&tests, |_| None).expect("a filter");
         let mut evidence = Evidence::default();
-        assert!(evidence.doubts(&filter).is_empty(), "{test} without rows");
+        assert!(evidence.missing_fields(&filter).is_empty(), "{test} without rows");
 
         for row in rows {
             filter.passes(row.as_bytes(), &mut evidence);
         }
-        let doubts = evidence.doubts(&filter);
+        let refusal = evidence.check_types(&filter).err().map(|error| error.message);
+        assert_eq!(refusal.is_some(), doubt.is_some_and(|doubt| !doubt.starts_with("no examined")), "{test}");
+        let doubts: Vec<String> = evidence.missing_fields(&filter).into_iter().chain(refusal).collect();
         assert_eq!(doubts.len(), usize::from(doubt.is_some()), "{test}: {doubts:?}");
         assert!(doubt.is_none_or(|doubt| doubts[0].contains(doubt) && !evidence.is_settled(&filter)), "{doubts:?}");
     }

@@ -23,7 +23,7 @@ def test_filters_continue_after_empty_pages(db: trivet.Client, name: str) -> Non
     first = table.scan(tag="a", filter=large, limit=1).page()
     rest = table.scan(tag="a", filter=large, cursor=first.cursor).all()
     assert [row.json["total"] for row in first.items + rest] == [150, 250]
-    assert [row.json["total"] for row in table.scan(filter=large, reverse=True)] == [250, 150]
+    assert [row.json["total"] for row in table.scan(tag="a", filter=large, reverse=True)] == [250, 150]
     assert table.count(filter=[*large, ("total", "!=", 250)]) == 1
     with pytest.raises(trivet.Invalid):
         table.count(filter=[("total", "<", None)])
@@ -95,7 +95,7 @@ def test_filters_enter_lists_and_have_in(table: trivet.Table, caplog: pytest.Log
         table.delete("1", where=[("status", "in", ["paid"])])
 
 
-def test_a_question_that_cannot_work_is_logged_once(
+def test_an_impossible_question_is_refused_and_a_missing_field_is_logged_once(
     db: trivet.Client, name: str, caplog: pytest.LogCaptureFixture
 ) -> None:
     table = db.create_table(name, shards=3)
@@ -116,5 +116,12 @@ def test_a_question_that_cannot_work_is_logged_once(
     assert caplog.messages == []
     assert "the field cupon" in warning_of(table.count(filter=[("cupon", "==", "y")]), 0)
     assert "the field cupon" in warning_of(len(table.scan(filter=[("cupon", "exists", False)], limit=2).all()), 2)
-    assert "no field user, only at" in warning_of(view.lookup("ana", filter=[("user", "==", "ana")]).all(), [])
-    assert "at holds numbers" in warning_of(view.lookup("ana", where=[("at", ">", "2020-01-01")]).all(), [])
+
+    with pytest.raises(trivet.Invalid, match="no field user, only at"):
+        view.lookup("ana", filter=[("user", "==", "ana")]).all()
+    with pytest.raises(trivet.Invalid, match="at holds numbers"):
+        view.lookup("ana", where=[("at", ">", "2020-01-01")]).all()
+    with pytest.raises(trivet.Invalid, match="at holds numbers"):
+        table.count(filter=[("at", ">", "2020-01-01")])
+    with pytest.raises(trivet.Invalid, match="only within a tag"):
+        table.scan(reverse=True, limit=3).all()

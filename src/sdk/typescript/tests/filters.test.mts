@@ -25,7 +25,7 @@ test("filters continue after empty pages", async () => {
   const first = await table.scan({ tag: "a", filter, limit: 1 }).page();
   const rest = await table.scan({ tag: "a", filter, cursor: first.cursor }).toArray();
   deepEqual(documents([...first.items, ...rest]), [{ total: 150 }, { total: 250 }]);
-  deepEqual(documents(await table.scan({ filter, reverse: true }).toArray()), [{ total: 250 }, { total: 150 }]);
+  deepEqual(documents(await table.scan({ tag: "a", filter, reverse: true }).toArray()), [{ total: 250 }, { total: 150 }]);
   equal(await table.count({ filter: [...filter, ["total", "!=", 250]] }), 1);
   await rejects(table.count({ filter: [["total", "<", null]] }), Invalid);
 });
@@ -96,7 +96,7 @@ test("filters enter lists and have in", async () => {
   await rejects(table.delete("1", { ifFields: [["status", "in", ["paid"]]] }), /a comparison/);
 });
 
-test("a question that cannot work gives one warning", async (t) => {
+test("an impossible question is refused, and a missing field gives one warning", async (t) => {
   const { name } = await newTable({ shards: 3 });
   const { remote, warnings } = warnedClient(t);
   const table = remote.table(name);
@@ -114,6 +114,8 @@ test("a question that cannot work gives one warning", async (t) => {
   const filter: FieldTest[] = [["cupon", "absent"]];
   warns(await table.count({ filter }), 12, /the field cupon/);
   warns((await table.scan({ filter, limit: 2 }).toArray()).length, 2, /the field cupon/);
-  warns((await view.lookup("ana", { filter }).toArray()).length, 12, /no field cupon, only at/);
-  warns((await view.lookup("ana", { where: [["at", ">", "2020-01-01"]] }).toArray()).length, 0, /at holds numbers/);
+
+  await rejects(view.lookup("ana", { filter }).toArray(), /no field cupon, only at/);
+  await rejects(view.lookup("ana", { where: [["at", ">", "2020-01-01"]] }).toArray(), /at holds numbers/);
+  await rejects(table.scan({ reverse: true, limit: 3 }).toArray(), Invalid);
 });

@@ -1,4 +1,4 @@
-"""Logs why a filter, or the conditions of a lookup, cannot work as written."""
+"""Logs why a filter may not mean what was intended, such as a field that no row has."""
 
 import logging
 

@@ -315,7 +315,7 @@ class Table(Reader):
 
         A range table is sorted by key, and a hash table only within a tag.
         `filter` leaves only the documents that pass all its tests, such as `("total", ">", 100)` or
-        `("status", "in", ["paid", "shipped"])`. A test that cannot work gives a warning on the logger `trivet`.
+        `("status", "in", ["paid", "shipped"])`. A test that cannot work raises `Invalid`.
         A `cursor` is a position between two rows, so it also works with the opposite `reverse`.
         """
         request = kv.ScanRequest(table=self.name, reverse=reverse)
