@@ -65,7 +65,7 @@ def create_tables(store: Store, orders: int) -> None:
     trivet("table", "create", SHIPPED_TABLE, "--hash", "--shards", shards, "--owner", "user_id", *DEADLINE)
     trivet("order", "setup", *DEADLINE)
     for table in (SHIPPED_TABLE, "order_keys", *SHIPPED_VIEWS):
-        trivet("table", "alter", table, "--history", HISTORY, *DEADLINE)
+        trivet("table", "alter", table, "--history", HISTORY, "--yes", *DEADLINE)
     store.wait_for_carriers()
     wait_for_views(store)
 

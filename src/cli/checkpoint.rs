@@ -6,11 +6,14 @@
 
 use std::fs;
 use std::io::{self, Read};
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::PathBuf;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use trivet_base::runtime::files::{Survives, replace_file};
+use trivet_base::runtime::files::{Survives, replace_file_through};
+
+use crate::common::files::PRIVATE;
 
 /// A longer file is not a checkpoint.
 const FILE_BYTES_MAX: u64 = 64 << 20;
@@ -75,7 +78,13 @@ impl Checkpoint {
 
         let text = serde_json::to_vec(&StoredCheckpoint { fingerprint: self.fingerprint.clone(), position })
             .map_err(|error| fail(error.into()))?;
-        replace_file(&self.path, &text, Survives::ProcessCrash).map_err(fail)
+
+        // A position can contain a key, so the file is private.
+        let mut draft_path = self.path.clone().into_os_string();
+        draft_path.push(".new");
+        let draft = fs::File::options().write(true).create(true).truncate(true).mode(PRIVATE).open(&draft_path);
+        let draft = draft.map_err(fail)?;
+        replace_file_through(&draft, draft_path.as_ref(), &self.path, &text, Survives::ProcessCrash).map_err(fail)
     }
 
     /// Deletes the checkpoint file, because the job is done.

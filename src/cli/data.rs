@@ -16,7 +16,7 @@ use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::levels::{parse_age, parse_level, parse_read_from};
-use crate::common::{files, output, text, time};
+use crate::common::{files, losses, output, text, time};
 
 /// Longest value that `put` reads from a file. No configuration of a node accepts a longer one.
 const VALUE_BYTES_MAX: usize = 32 << 20;
@@ -214,7 +214,8 @@ pub async fn put(args: Put, global: &Global) -> Ended {
 /// Deletes a key, or all keys with a prefix.
 ///
 /// Deleting a key that does not exist is not an error. Earlier versions stay readable within the table's history. With
-/// --prefix, each key is deleted on its own, so keys written meanwhile may stay.
+/// --prefix, each key is deleted on its own, so keys written meanwhile may stay. A prefix needs --yes if it covers more
+/// than 100 keys or the whole table.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:\n  trivet del orders o-1\n  trivet del sessions user:42/ --prefix")]
 pub struct Del {
@@ -226,6 +227,9 @@ pub struct Del {
     /// Delete all keys that start with KEY; with an empty KEY, delete all keys
     #[arg(long)]
     prefix: bool,
+    /// Confirm the deletion of many keys, or of all keys
+    #[arg(long)]
+    yes: bool,
     /// The key is given as hex digits
     #[arg(long)]
     hex: bool,
@@ -235,8 +239,21 @@ pub struct Del {
 const DELETIONS_MAX: usize = 256;
 
 /// Deletes all keys with a prefix.
-async fn del_all(table: &Table, prefix: Bytes, global: &Global) -> Ended {
-    let bounds = ScanBounds::Prefix(prefix);
+async fn del_all(table: &Table, prefix: Bytes, is_confirmed: bool, global: &Global) -> Ended {
+    let bounds = ScanBounds::Prefix(prefix.clone());
+    if !is_confirmed {
+        let keys = table.count(bounds.clone()).await?;
+        let loss = losses::is_wide(table, &bounds, keys).await?.then(|| {
+            format!(
+                "this deletes {} of {} with the prefix '{}'",
+                text::count(keys, "key"),
+                table.name(),
+                text::show(&prefix)
+            )
+        });
+        losses::confirm(loss, is_confirmed)?;
+    }
+
     let mut scan = table.scan(bounds);
     let mut deleted = 0u64;
     while let Some(page) = scan.next_page().await? {
@@ -256,7 +273,7 @@ async fn del_all(table: &Table, prefix: Bytes, global: &Global) -> Ended {
 pub async fn del(args: Del, global: &Global) -> Ended {
     let key = text::argument(&args.key, args.hex).map_err(Stop::usage)?;
     if args.prefix {
-        return del_all(&global.connect().await?.table(&*args.table), key, global).await;
+        return del_all(&global.connect().await?.table(&*args.table), key, args.yes, global).await;
     }
     write(&args.table, Operation { key, action: Action::Delete }, "version", global).await
 }

@@ -32,7 +32,7 @@ use super::checkpoint::Checkpoint;
 use super::{export_fields, render};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{output, text, time};
+use crate::common::{files, output, text, time};
 
 /// Rows requested per page.
 const PAGE_ROWS: usize = 2_048;
@@ -50,8 +50,8 @@ enum ExportFormat {
 
 /// Writes all rows of a table to a file or to the standard output.
 ///
-/// If the name of FILE ends in .gz, the file is gzipped. If an export to a file is interrupted, run the same command
-/// again to continue it.
+/// Only you may read FILE. If its name ends in .gz, it is gzipped. If an export to a file is interrupted, run the same
+/// command again to continue it.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
     after_help = "Examples:\n  trivet export orders orders.jsonl.gz\n  trivet export orders --format csv --fields user_id,amount"
@@ -389,14 +389,11 @@ impl ExportSink {
 
 fn create(path: &Path, force: bool) -> Ended<File> {
     let mut options = OpenOptions::new();
-    options.write(true);
-    if force {
-        options.create(true).truncate(true)
-    } else {
-        options.create_new(true)
-    };
+    options.write(true).create(true).create_new(!force);
 
-    options.open(path).map_err(|error| match error.kind() {
+    // A refusal must leave the old content, so the file is emptied only once it is private.
+    let emptied = |file: File| if file.metadata()?.is_file() { file.set_len(0).map(|()| file) } else { Ok(file) };
+    files::open_private(path, &mut options).and_then(emptied).map_err(|error| match error.kind() {
         io::ErrorKind::AlreadyExists => {
             Stop::error(format!("{} already exists; --force overwrites it", path.display()))
         }
@@ -408,7 +405,7 @@ fn create(path: &Path, force: bool) -> Ended<File> {
 fn reopen(path: &Path, length: u64) -> Ended<File> {
     let fail =
         |error: io::Error| Stop::error(format!("cannot continue {}: {error}; --force starts again", path.display()));
-    let file = OpenOptions::new().append(true).open(path).map_err(fail)?;
+    let file = files::open_private(path, OpenOptions::new().append(true)).map_err(fail)?;
     if file.metadata().map_err(fail)?.len() < length {
         return Err(Stop::error(format!(
             "{} is shorter than its checkpoint says; --force starts again",
@@ -529,6 +526,24 @@ mod tests {
             }
             .expect("a valid file");
             assert_eq!(text, "new");
+        }
+    }
+
+    #[test]
+    fn an_export_and_its_checkpoint_are_private_also_if_they_replace_a_public_file() {
+        use std::os::unix::fs::PermissionsExt;
+
+        let directory = tempfile::tempdir().expect("a directory");
+        let path = directory.path().join("out.jsonl");
+        let layout = Layout { format: ExportFormat::Jsonl, fields: vec![], hex: false };
+        // The export is new, then continued, and then replaced.
+        for force in [false, false, true] {
+            let mut sink = ExportSink::open(&Args { force, ..args(path.clone()) }, &layout).expect("opened");
+            sink.save(b"cursor").expect("saved");
+            let files = std::fs::read_dir(directory.path()).expect("a directory").flatten();
+            let modes = files.map(|file| file.metadata().expect("a file").permissions().mode() & 0o777);
+            assert_eq!(modes.collect::<Vec<_>>(), [0o600; 2]);
+            std::fs::set_permissions(&path, PermissionsExt::from_mode(0o644)).expect("changed");
         }
     }
 

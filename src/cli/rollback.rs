@@ -12,7 +12,7 @@ use super::data::VALUE_WIDTH;
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{output, text, time};
+use crate::common::{losses, output, text, time};
 use crate::orders::held_timeouts_note;
 
 /// Why a rollback deletes a key that had a value at the moment.
@@ -23,6 +23,8 @@ const EXPIRED: &str = "the value of that moment has expired";
 /// Keys that were created since then are deleted, and deleted keys return. A tag changes atomically if its changes fit
 /// into one batch; otherwise each key changes on its own. With --tag, --prefix or --all, a key that is written after its
 /// comparison keeps its value, and the command exits with 3. After an interruption, run the same command again.
+///
+/// A rollback needs --yes if it replaces or deletes more than 100 keys, or covers the whole table.
 ///
 /// With --prefix or --all, a rollback of the orders or their queue holds the timeouts: see `trivet order expire`.
 #[derive(Clone, Debug, clap::Args)]
@@ -57,6 +59,9 @@ pub struct Args {
     /// Show the current and the restored state; change nothing
     #[arg(long)]
     dry_run: bool,
+    /// Confirm that many keys, or those of the whole table, lose their present values
+    #[arg(long)]
+    yes: bool,
     /// The key, tag or prefix is given as hex digits
     #[arg(long)]
     hex: bool,
@@ -87,7 +92,11 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     };
 
     let client = global.connect_for_bulk().await?;
-    let mut rollback = client.table(&*args.table).plan_rollback(bounds.clone(), args.to).await?;
+    let table = client.table(&*args.table);
+    if !args.yes && !args.dry_run {
+        losses::confirm(loss(&table, &bounds, args.to).await?, args.yes)?;
+    }
+    let mut rollback = table.plan_rollback(bounds.clone(), args.to).await?;
     if args.dry_run {
         return preview(rollback, global).await;
     }
@@ -107,6 +116,23 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         add_missing_timeouts(&client).await?;
     }
     show(&report, global)
+}
+
+/// The loss of a rollback that covers many keys. A key that returns loses nothing.
+async fn loss(table: &Table, bounds: &ScanBounds, to: Timestamp) -> Ended<Option<String>> {
+    let mut rollback = table.plan_rollback(bounds.clone(), to).await?;
+    let mut replaced = 0_u64;
+    let mut deleted = 0_u64;
+    while let Some(Difference { now, then, .. }) = rollback.next_difference().await? {
+        replaced += u64::from(now.is_some() && then.is_some());
+        deleted += u64::from(then.is_none());
+    }
+
+    Ok(losses::is_wide(table, bounds, replaced + deleted).await?.then(|| {
+        let replaced = text::count(replaced, "key");
+        let deleted = text::count(deleted, "key");
+        format!("this replaces {replaced} and deletes {deleted} of {}, which --dry-run lists", table.name())
+    }))
 }
 
 /// Gives held timeouts to the checkouts that the rollback has left without one, and says how to release them.

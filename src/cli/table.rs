@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use clap::Subcommand;
 use clap::builder::NonEmptyStringValueParser;
-use trivet_base::types::{MirrorRole, Partitioning, is_mirrored};
+use trivet_base::types::{MirrorRole, Partitioning, Reason, is_mirrored};
 use trivet_client::Client;
 use trivet_wire::admin::{HISTORY_MS_DEFAULT, NewTable, TableDetails};
 use trivet_wire::proto::v1::{AlterTableRequest, CreateTableRequest, Locality};
@@ -14,6 +14,7 @@ use super::loads::{self, SortBy};
 use super::{locality, render};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
+use crate::common::losses::{self, Retention};
 use crate::common::replicas::hide_expected_shortage;
 use crate::common::wait::{WaitArgs, describe_wait};
 use crate::common::{pair, text, time};
@@ -151,6 +152,9 @@ pub struct Alter {
     no_owner: bool,
     #[command(flatten)]
     wait: WaitArgs,
+    /// Confirm a shorter history or time to live
+    #[arg(long)]
+    yes: bool,
     /// Check whether the change is possible; change nothing
     #[arg(long)]
     dry_run: bool,
@@ -158,8 +162,9 @@ pub struct Alter {
 
 /// Renames a table or view. Programs that use the old name get an error at once.
 ///
-/// Views that are derived from a renamed table follow it under its new name; the command lists them. To put a restored
-/// table and its views in the place of others, use `trivet restore --replace`.
+/// Views follow the renamed table, and rules keep matching the old name. A rename that separates a view from the name, or
+/// a rule from the table, needs --yes. To put a restored table and its views in the place of others, use
+/// `trivet restore --replace`.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet table rename orders_new orders")]
 pub struct Rename {
@@ -167,6 +172,9 @@ pub struct Rename {
     name: String,
     /// New name
     new_name: String,
+    /// Confirm that views follow the table, and that rules stop applying to it
+    #[arg(long)]
+    yes: bool,
     /// Check whether the change is possible; change nothing
     #[arg(long)]
     dry_run: bool,
@@ -271,11 +279,17 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         }
         Verb::Alter(args) => {
             let wait = args.wait.limit_or_zero();
-            alter(&global.connect().await?, &args.request(), wait, global).await?;
+            let is_confirmed = args.yes;
+            let change = args.request();
+            let client = global.connect().await?;
+            confirm_change(&client, &change, is_confirmed).await?;
+            alter(&client, &change, wait, global).await?;
         }
-        Verb::Rename(Rename { name, new_name, dry_run }) => {
-            let new_name = Some(new_name);
-            rename(&AlterTableRequest { name, new_name, dry_run, ..AlterTableRequest::default() }, global).await?;
+        Verb::Rename(Rename { name, new_name, yes, dry_run }) => {
+            let change = AlterTableRequest { name, new_name: Some(new_name), dry_run, ..AlterTableRequest::default() };
+            let client = global.connect().await?;
+            confirm_change(&client, &change, yes).await?;
+            alter(&client, &change, Duration::ZERO, global).await?;
         }
         Verb::Truncate(args) => truncate(args, global).await?,
         Verb::Drop(args) => drop(args, global).await?,
@@ -323,10 +337,7 @@ async fn show(
 }
 
 async fn truncate(args: Truncate, global: &Global) -> Ended<()> {
-    if !args.yes && !args.dry_run {
-        let text = format!("this permanently deletes all rows of {}; add --yes to confirm", args.name);
-        return Err(Stop::usage(text));
-    }
+    losses::confirm([format!("this permanently deletes all rows of {}", args.name)], args.yes || args.dry_run)?;
 
     let details = global.connect().await?.admin().truncate_table(&args.name, args.dry_run).await?;
     if global.json() {
@@ -347,10 +358,8 @@ async fn drop(args: Drop, global: &Global) -> Ended<()> {
     if details.table.view.is_none() {
         note_mirror(&client, &args.name).await;
     }
-    if !args.yes && !args.dry_run {
-        let text = format!("this permanently deletes table {} with its {shards}; add --yes to confirm", args.name);
-        return Err(Stop::usage(text));
-    }
+    let loss = format!("this permanently deletes table {} with its {shards}", args.name);
+    losses::confirm([loss], args.yes || args.dry_run)?;
 
     if args.accept_loss {
         client.admin().drop_table_accepting_loss(&args.name, args.dry_run).await?;
@@ -379,32 +388,61 @@ async fn note_mirror(client: &Client, table: &str) {
     }
 }
 
-/// Renames a table, and names the views that stay with it and the rules that do not.
-async fn rename(change: &AlterTableRequest, global: &Global) -> Ended<()> {
-    let client = global.connect().await?;
-    let old = change.name.clone();
+/// Refuses a change with losses that the user has not confirmed. A dry run names them.
+async fn confirm_change(client: &Client, change: &AlterTableRequest, is_confirmed: bool) -> Ended<()> {
+    if is_confirmed && !change.dry_run {
+        return Ok(());
+    }
+    let found = match &change.new_name {
+        Some(new) => losses_of_rename(client, &change.name, new).await?,
+        None => losses_of_retention(client, change).await?,
+    };
+
+    if change.dry_run {
+        found.iter().for_each(|loss| eprintln!("note: the change needs --yes: {loss}"));
+    } else if !found.is_empty() {
+        // A confirmation would not help with a request that the cluster refuses.
+        client.admin().alter_table_from(&AlterTableRequest { dry_run: true, ..change.clone() }).await?;
+    }
+    losses::confirm(found, change.dry_run)
+}
+
+async fn losses_of_retention(client: &Client, change: &AlterTableRequest) -> Ended<Vec<String>> {
+    if change.history_ms.is_none() && change.default_ttl_ms.is_none() {
+        return Ok(Vec::new());
+    }
+
+    let table = client.admin().table(&change.name).await?.table;
+    let old = Retention { history_ms: table.history_ms, ttl_ms: table.default_ttl_ms };
+    let ttl_ms = change.default_ttl_ms.or(old.ttl_ms).filter(|ttl_ms| *ttl_ms > 0);
+    let new = Retention { history_ms: change.history_ms.unwrap_or(old.history_ms), ttl_ms };
+    Ok(old.losses(new).into_iter().map(|loss| format!("in {}, {loss}", change.name)).collect())
+}
+
+/// Names the views that stay with a renamed table, and the rules that do not.
+async fn losses_of_rename(client: &Client, old: &str, new: &str) -> Ended<Vec<String>> {
+    let mut found = Vec::new();
     let views = client.admin().views().await?;
-    let derived = views.iter().filter(|view| view.sources.contains(&old));
+    let derived = views.iter().filter(|view| view.sources.iter().any(|source| source == old));
     let derived: Vec<&str> = derived.map(|view| view.table.table.name.as_str()).collect();
+    if !derived.is_empty() {
+        let names = derived.join(", ");
+        found.push(format!("these views stay with the renamed table, and ignore any new table {old}: {names}"));
+    }
 
-    let new = change.new_name.clone().unwrap_or_default();
-    alter(&client, change, Duration::ZERO, global).await?;
-
-    // The rename has succeeded, even if the caller may not list the rules or the cluster's release has none.
-    let mut rules = client.admin().rules().await.map(|set| set.rules).unwrap_or_default();
-    rules.retain(|_, rule| rule.matches.covers_table(&old) && !rule.matches.covers_table(&new));
+    let mut rules = match client.admin().rules().await {
+        Err(error) if error.reason == Reason::PermissionDenied => {
+            found.push(format!("you may not list the rules, so some may stop applying to {old}"));
+            return Ok(found);
+        }
+        set => set?.rules,
+    };
+    rules.retain(|_, rule| rule.matches.covers_table(old) && !rule.matches.covers_table(new));
     if !rules.is_empty() {
         let names = Vec::from_iter(rules.into_keys()).join(", ");
-        eprintln!("note: these rules match the name {old}, and stop applying to the renamed table: {names}");
+        found.push(format!("these rules match the name {old}, and stop applying to the renamed table: {names}"));
     }
-
-    if !derived.is_empty() {
-        eprintln!(
-            "note: these views stay with the renamed table, and ignore any new table {old}: {}",
-            derived.join(", ")
-        );
-    }
-    Ok(())
+    Ok(found)
 }
 
 /// Alters a table. After a change of the owner, waits up to `wait` until the shards follow it.

@@ -205,7 +205,12 @@ async fn a_table_or_a_tag_returns_to_a_moment_without_overwriting_later_writes()
     assert_eq!((report.atomic, report.deleted, report.conflicts), (false, 598, 1));
     assert_eq!(table.get("{big}1").await.unwrap().body.unwrap().value, "newer");
 
-    ends(&cluster, &format!("rollback t --all --to {to}"), 0, "restored 41 keys and deleted 2 keys, each on its own");
+    ends(
+        &cluster,
+        &format!("rollback t --all --to {to} --yes"),
+        0,
+        "restored 41 keys and deleted 2 keys, each on its own",
+    );
     assert_eq!(content(&table).await, then);
     ends(&cluster, &format!("rollback t --all --to {to}"), 0, "no key differs");
     ends(&cluster, "scan t --tag {a}", 0, "braces are not part of a tag");

@@ -10,7 +10,13 @@ use crate::harness::{Cluster, Shim, binary, binary_path, eventually, finish, get
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
 async fn an_import_resumed_after_an_error_includes_rows_corrected_in_the_file() {
-    let cluster = Cluster::with_table(1).await;
+    // The check of a file accepts a value within the default limit, so only the node refuses this row.
+    let mut cluster = Cluster::unstarted(1);
+    cluster.node_mut(1).settings.push("limits.value_bytes_max=100000".to_owned());
+    cluster.start(1);
+    cluster.healthy().await;
+    cluster.create_hash_table("t", 1).await;
+    let too_long = format!("600,{}", "x".repeat(100_000));
     let path = cluster.root().join("prices.csv");
     let file = path.to_str().expect("text");
     let write = |price: &str, last: &str| {
@@ -20,14 +26,14 @@ async fn an_import_resumed_after_an_error_includes_rows_corrected_in_the_file() 
     let import = || cluster.trivet(&["import", "t", file, "--key", "{id}", "--text", "price"]);
     let price = |id: &str| cluster.trivet(&["get", "t", id]).ok();
 
-    write("0100", "600,01x0,");
+    write("0100", &too_long);
     let cut_short = import();
-    assert!(cut_short.code == 1 && cut_short.err.contains("line 601: the row has 3 fields"), "{cut_short:?}");
+    assert!(cut_short.code == 1 && cut_short.err.contains("line 601: VALUE_TOO_LARGE"), "{cut_short:?}");
     write("0100", "600,01000");
     assert!(import().ok().contains("continued after row 599"), "unchanged rows must not be written again");
     assert_eq!(price("600"), "{\"id\":600,\"price\":\"01000\"}\n");
 
-    write("0100", "600,01x0,");
+    write("0100", &too_long);
     assert_eq!(import().code, 1);
     write("0999", "600,01000");
     let corrected = import();
@@ -35,7 +41,7 @@ async fn an_import_resumed_after_an_error_includes_rows_corrected_in_the_file() 
     assert_eq!(price("300"), "{\"id\":300,\"price\":\"0999\"}\n");
 
     // A checkpoint is ignored if it belongs to an import into another table.
-    write("0100", "600,01x0,");
+    write("0100", &too_long);
     let checkpoint = cluster.root().join("checkpoint");
     let into = |table: &str| {
         let checkpoint = checkpoint.to_str().expect("text");
@@ -49,7 +55,7 @@ async fn an_import_resumed_after_an_error_includes_rows_corrected_in_the_file() 
     assert!(other.ok().starts_with("imported 600 rows into other in"));
 
     // A new table with the same name has none of the rows, so the import must start from the beginning.
-    write("0100", "600,01x0,");
+    write("0100", &too_long);
     assert_eq!(import().code, 1);
     cluster.trivet(&["table", "drop", "t", "--yes"]).ok();
     cluster.create_hash_table("t", 1).await;
@@ -60,11 +66,11 @@ async fn an_import_resumed_after_an_error_includes_rows_corrected_in_the_file() 
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
-async fn an_import_from_a_pipe_reads_each_row_once() {
+async fn an_import_from_a_pipe_gives_each_column_one_type() {
     let cluster = Cluster::with_table(1).await;
-    let rows: String = (0..5_000).map(|n| format!("{{\"id\":{},\"n\":{n}}}\n", n % 1_000)).collect();
+    let rows: String = (0..5_000).map(|id| format!("{id},80331\n")).collect();
     let path = cluster.root().join("rows");
-    fs::write(&path, rows).expect("written");
+    fs::write(&path, format!("id,zip\n{rows}5000,01067\nTotal,401655000\n")).expect("written");
     for source in ["-", "/dev/stdin"] {
         let script = format!(
             "cat \"$1\" | \"$2\" import t {source} --key '{{id}}' --endpoints {}",
@@ -72,13 +78,9 @@ async fn an_import_from_a_pipe_reads_each_row_once() {
         );
         let mut command = Command::new("sh");
         command.args(["-c", &script, "sh"]).arg(&path).arg(binary_path());
-        assert!(finish(&mut command).ok().starts_with("imported 5000 rows into t in"));
-        assert_eq!(cluster.trivet(&["scan", "t", "--count"]).ok().trim(), "1000");
-        assert_eq!(
-            cluster.trivet(&["get", "t", "0"]).ok(),
-            "{\"id\":0,\"n\":4000}\n",
-            "the last row of a key must win"
-        );
+        assert!(finish(&mut command).ok().starts_with("imported 5001 rows into t in"));
+        assert_eq!(cluster.trivet(&["scan", "t", "--count"]).ok().trim(), "5001");
+        assert_eq!(cluster.trivet(&["get", "t", "0"]).ok(), "{\"id\":0,\"zip\":\"80331\"}\n");
         cluster.trivet(&["del", "t", "0"]).ok();
     }
 }
@@ -94,7 +96,7 @@ async fn an_import_from_a_pipe_stops_at_a_bad_row_without_waiting_for_more_input
     pipe.write_all(b"id,n\n1,2\n3\n").expect("written");
     let ended = wait(child, Duration::from_secs(60));
     assert!(ended.code == 1 && ended.err.contains("line 3: the row has 1 field, but the header has 2"), "{ended:?}");
-    assert_eq!(cluster.trivet(&["get", "t", "1"]).ok(), "{\"id\":1,\"n\":2}\n");
+    assert_eq!(cluster.trivet(&["get", "t", "1"]).code, 3, "a refused file changes nothing");
     drop(pipe);
 }
 
@@ -143,12 +145,9 @@ async fn an_import_fails_if_another_table_gets_the_name() {
     let mut import =
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("started");
     let mut input = import.stdin.take().expect("a pipe");
-    let rows: String = (0..300).map(|id| format!("{{\"id\":{id}}}\n")).collect();
+    // A pipe holds less, so the write ends only after the import has found its table and begun to read.
+    let rows: String = (0..300).map(|id| format!("{{\"id\":{id},\"pad\":\"{:8000}\"}}\n", "")).collect();
     input.write_all(rows.as_bytes()).expect("written");
-    eventually("the import has paused for more input", || async {
-        cluster.kv(1).get(get("t", "200")).await.expect("a read").into_inner().found.ok_or("not yet")
-    })
-    .await;
     cluster.trivet(&["table", "rename", "t", "old"]).ok();
     cluster.create_hash_table("t", 1).await;
     drop(input);
@@ -188,7 +187,7 @@ async fn imports_and_restores_keep_expiry_times_although_the_local_clock_is_wron
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
-async fn an_import_reports_repeated_keys_and_offers_the_line_number() {
+async fn an_import_refuses_different_rows_with_one_key_and_offers_the_line_number() {
     let cluster = Cluster::with_table(1).await;
     let path = cluster.root().join("sold.csv");
     fs::write(&path, "invoice,product\n1,tea\n1,cup\n1,tea\n1,cup\n1,tea\n").expect("written");
@@ -196,13 +195,15 @@ async fn an_import_reports_repeated_keys_and_offers_the_line_number() {
         cluster.trivet(&[&["import", "t", path.to_str().expect("text"), "-o", "json", "--key"], options].concat())
     };
 
-    assert_eq!(import(&["{invoice}/{#line}"]).json()["repeated"], 0);
-    assert_eq!(cluster.trivet(&["scan", "t", "--count"]).ok().trim(), "5");
-    for ended in [import(&["{product}", "--dry-run"]), import(&["{product}"])] {
-        assert!(
-            ended.err.contains("3 rows, first 'tea' on lines 2 and 4") && ended.err.contains("{#line}"),
-            "{ended:?}"
-        );
-        assert_eq!(ended.json()["repeated"], 3);
+    let count = || cluster.trivet(&["scan", "t", "--count"]).ok();
+
+    for ended in [import(&["{invoice}", "--dry-run"]), import(&["{invoice}"])] {
+        let is_explained = ended.err.contains("first '1' on lines 2 and 3") && ended.err.contains("{#line}");
+        assert!(ended.code == 1 && is_explained, "{ended:?}");
     }
+    assert_eq!(count().trim(), "0");
+
+    assert_eq!(import(&["{product}"]).json()["repeated"], 3, "equal rows lose nothing");
+    assert_eq!(import(&["{invoice}/{#line}"]).json()["repeated"], 0);
+    assert_eq!(count().trim(), "7");
 }

@@ -117,7 +117,7 @@ async fn a_joined_view_follows_splits_renames_and_restores() {
     shop.run("restore place --table users --replace").ok();
     shows(&shop, "v", "Ana", "Desk").await;
 
-    for line in ["table rename products wares", "table rename users people", "table rename v w"] {
+    for line in ["table rename products wares --yes", "table rename users people --yes", "table rename v w --yes"] {
         shop.run(line).ok();
     }
     shop.run(r#"put people 42 {"name":"Cy"}"#).ok();
@@ -189,7 +189,7 @@ async fn a_mirror_builds_a_joined_view_and_keeps_it_after_a_switch() {
     create_shop(&east);
     shows(&west, "v", "Ana", "Lamp").await;
 
-    east.run("table rename lines items").ok();
+    east.run("table rename lines items --yes").ok();
     edit(&east, "Bo", "Desk");
     shows(&west, "v", "Bo", "Desk").await;
     west.run("mirror verify").ok();

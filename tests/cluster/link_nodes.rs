@@ -1,6 +1,7 @@
 //! Nodes that start a link runner as their child process, and the metrics of links.
 
 use std::fs;
+use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
 use rustix::process::{Pid, Resource, Rlimit, Signal, kill_process, prlimit};
@@ -45,7 +46,11 @@ pub fn assert_delivers(cluster: &Cluster, run: impl Fn(&str) -> Finished, key: &
     run(&format!("put t {key} 1")).ok();
     run("link wait out --timeout 60s").ok();
     let files = fs::read_dir(cluster.root().join("archive/out/records")).expect("a directory").flatten();
-    let records: String = files.map(|file| text_of(file.path())).collect();
+    let paths: Vec<_> = files.map(|file| file.path()).collect();
+    for path in paths.iter().chain([&cluster.root().join("archive/out")]) {
+        assert!(!fs::metadata(path).is_ok_and(|found| found.mode() & 0o007 != 0), "all users can read {path:?}");
+    }
+    let records: String = paths.iter().map(text_of).collect();
     assert!(records.contains(&format!("\"{key}\"")), "{key} is not in {records}");
 }
 

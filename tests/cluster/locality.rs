@@ -103,7 +103,7 @@ async fn a_bad_owner_or_family_changes_nothing() {
 async fn families_and_owners_survive_a_rename_a_truncation_and_the_drop_of_a_member() {
     let shop = start(1).await;
     run_all(&shop, &["table create a --hash", "table create b --beside a --owner user", "table create c --beside b"]);
-    run_all(&shop, &["table rename b d", "table truncate d --yes", "table drop a --yes"]);
+    run_all(&shop, &["table rename b d --yes", "table truncate d --yes", "table drop a --yes"]);
     assert_locality(&shop, "d", Some("user"), &["c", "d"]);
 
     shop.client.admin().set_family("c", None).await.expect("left");

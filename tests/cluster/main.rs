@@ -63,6 +63,7 @@ mod load;
 mod locality;
 mod long;
 mod lookups;
+mod losses;
 mod memory_budget;
 mod merchant;
 mod merges;

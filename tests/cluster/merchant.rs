@@ -254,7 +254,7 @@ async fn a_merchant_finds_counts_and_changes_orders_without_the_raw_tables() {
     // The index follows its table, and not the name.
     run(&cluster, "order setup --index").ok();
     await_views(&cluster).await;
-    run(&cluster, "table rename orders former_orders").ok();
+    run(&cluster, "table rename orders former_orders --yes").ok();
     cluster.create_hash_table("orders", 1).await;
     assert_eq!(connect(&cluster).await.count(&Selection::all()).await.expect("counted").body, 0);
 }

@@ -183,7 +183,7 @@ async fn the_history_of_a_name_begins_again_when_it_passes_to_another_table() {
         }
         let at = client.snapshot(&[name]).await.unwrap();
         run(&format!("table {frees_name}")).ok();
-        run(&format!("table rename next {name}")).ok();
+        run(&format!("table rename next {name} --yes")).ok();
 
         // The version that a response names stays usable, also after a write.
         let read = cluster.kv(1).get(get(name, "lamp")).await.unwrap().into_inner();
@@ -203,16 +203,16 @@ async fn the_history_of_a_name_begins_again_when_it_passes_to_another_table() {
         }
 
         // Under an unused name, the table has its whole history. Under this name, the gap remains.
-        run(&format!("table rename {name} {name}_unused")).ok();
+        run(&format!("table rename {name} {name}_unused --yes")).ok();
         assert_eq!(run(&format!("get {name}_unused lamp --as-of {at}")).ok().trim(), "12");
-        run(&format!("table rename {name}_unused {name}")).ok();
+        run(&format!("table rename {name}_unused {name} --yes")).ok();
         assert!(run(&format!("get {name} lamp --as-of {at}")).said().contains("HISTORY_TRIMMED"));
     }
 
     // A table that gets its own name back keeps its history.
     let at = client.snapshot(&["a_old"]).await.unwrap();
-    run("table rename a_old aside").ok();
-    run("table rename aside a_old").ok();
+    run("table rename a_old aside --yes").ok();
+    run("table rename aside a_old --yes").ok();
     assert_eq!(run(&format!("get a_old lamp --as-of {at}")).ok().trim(), "10");
 }
 

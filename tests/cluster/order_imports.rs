@@ -55,9 +55,20 @@ async fn an_order_import_stores_whole_orders_once_and_reports_other_content() {
     for (old, new, fields) in [("14.0000", "15", "amount, items"), ("Cup", "Mug", "items"), ("17850", "7", "user_id")] {
         let changed = import(&corrected.replace(old, new), OPTIONS);
         let expected = format!("line 2: order 1 exists, and differs in {fields}\n");
-        assert!(changed.code == 0 && changed.err.contains(&expected), "{changed:?}");
+        assert!(changed.code == 1 && changed.err.contains(&expected), "{changed:?}");
     }
     assert_eq!(stored(), before);
+
+    // A later step explains only a status that the order has had.
+    let with_status = |status: &str| {
+        let rest = r#""user_id":"bo","amount":3,"items":[],"created_ms":1700000000"#;
+        import(&format!(r#"{{"order_id":"s","status":"{status}",{rest}}}"#), "")
+    };
+    with_status("paid").ok();
+    run("order transition s shipped").ok();
+    with_status("paid").ok();
+    let skipped = with_status("refunded");
+    assert!(skipped.code == 1 && skipped.err.contains("order s exists, and differs in status"), "{skipped:?}");
 
     let refunded = r#"{"order_id":"r","user_id":"bo","status":"paid","amount":3,"items":[],"created_ms":1700000000,
         "trivet_refunded":2,"tracking":"A"}"#;
@@ -67,7 +78,10 @@ async fn an_order_import_stores_whole_orders_once_and_reports_other_content() {
     assert_eq!(import(refunded, "-o json").json()["different"], 0);
 
     let dated = r#"{"order_id":"a","user_id":42,"status":"paid","amount":"9.90","items":[],"created_ms":20231114}"#;
-    assert!(import(&dated.repeat(2), "--dry-run").err.contains("1 order with a repeated order_id"));
+    let before = stored();
+    let twice = import(&format!("{dated}\n{}", dated.replace("paid", "refunded")), "");
+    assert!(twice.code == 1 && twice.err.contains("different orders have one order_id"), "{twice:?}");
+    assert_eq!(stored(), before);
     let dated = import(dated, "");
     assert!(dated.code == 0 && dated.err.contains("before 1980 in 1 order"), "{dated:?}");
 }

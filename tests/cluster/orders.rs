@@ -388,13 +388,14 @@ async fn order_commands_import_orders_finish_under_a_limit_and_notice_wrong_view
         assert_eq!(run(&format!("order list ana {period}")).ok().contains("awaiting_payment"), is_listed, "{period}");
     }
 
-    let renamed = run("table rename orders orders_old");
-    assert!(renamed.code == 0 && renamed.err.contains("user_stats"), "{renamed:?}");
+    let refused = run("table rename orders orders_old");
+    assert!(refused.code == 2 && refused.err.contains("user_stats"), "{refused:?}");
+    run("table rename orders orders_old --yes").ok();
     for line in ["order setup", "order setup --dry-run", "order stats u7"] {
         let refused = run(line);
         assert!(refused.code != 0 && refused.err.contains("user_stats is derived from orders_old"), "{refused:?}");
     }
-    run("table rename orders_old orders").ok();
+    run("table rename orders_old orders --yes").ok();
     run("view drop orders_by_user").ok();
     let view = "name = 'orders_by_user'\nkind = 'rekeyed'\n[[sources]]\ntable = 'orders'\npartition_by = 'user_id'";
     run(&format!("view create {}", file("view.toml", view))).ok();

@@ -104,7 +104,7 @@ async fn a_quota_follows_writes_renames_splits_and_crashes() {
             }
             5 => {
                 let other = format!("{}{}", if name.starts_with('a') { 'b' } else { 'a' }, &name[1..]);
-                run(&cluster, &format!("table rename {name} {other} --deadline 60s")).ok();
+                run(&cluster, &format!("table rename {name} {other} --deadline 60s --yes")).ok();
                 *name = other;
             }
             _ => {
@@ -250,7 +250,7 @@ async fn a_quota_of_history_stops_rewrites_until_the_history_is_shortened() {
     assert!(refused.code == 7 && refused.said().contains("raise its `history_quota`"), "{refused:?}");
     assert!(run(&cluster, "rule list").ok().contains("history quota: 4"));
 
-    run(&cluster, "table alter a_feed --history 1s").ok();
+    run(&cluster, "table alter a_feed --history 1s --yes").ok();
     eventually("the table accepts writes again", || fill(&client, "a_feed", &[0])).await;
 }
 

@@ -102,7 +102,7 @@ async fn tables_are_renamed_altered_and_emptied_while_they_serve() {
     let view = r#"{"name":"by_user","kind":"rekeyed","sources":[{"table":"orders","partition_by":"user"}]}"#;
     std::fs::write(&definition, view).expect("written");
     trivet(&format!("view create {} --wait", definition.display())).ok();
-    trivet("table rename orders bills").ok();
+    trivet("table rename orders bills --yes").ok();
     assert_eq!(trivet("get orders a").code, 3);
     trivet("put bills z {\"user\":1}").ok();
     assert_eq!(trivet("scan by_user --tag 1 --count").ok().trim(), "2");

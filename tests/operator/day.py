@@ -6,7 +6,7 @@ The rule: a command succeeds with the right result, or is refused for a reason t
 import copy
 import itertools
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass
 from random import Random
@@ -76,6 +76,10 @@ class Part:
 
     def check(self, day: "Day") -> None:
         """Compares this part with the product. Runs after a restart and at the end of the day."""
+
+    def protects(self, table: str) -> bool:
+        """Whether something of this part can stop applying to a table when it gets another name."""
+        return False
 
     def after_restore(self, day: "Day", saved: list["State"], *, whole: bool, replace: bool) -> None:
         """Checks and adopts what a restore has brought back from one of the `saved` states.
@@ -148,6 +152,16 @@ class Day:
         """Runs a command, and judges its exit code. Returns nothing if it was rightly refused."""
         answer = self.shell.run(*words)
         return answer if judge(answer, list(reasons)) else None
+
+    def confirm(
+        self, words: Sequence[str], reasons: list[Reason], *, loses: object, may_lose: object = False
+    ) -> Answer | None:
+        """Like `attempt`, for a command that can have a loss. With one, it must refuse to run without `--yes`."""
+        if not self.shell.supports("del", "--yes"):
+            return self.attempt(words, reasons)
+        unconfirmed = must(loses, "its loss is not confirmed", 2) + may(may_lose, "it may have a loss", 2)
+        answer = self.attempt(words, reasons + unconfirmed)
+        return answer if answer or not unconfirmed else self.attempt([*words, "--yes"], reasons)
 
     def demand(self, *words: str) -> Answer:
         """Runs a command that must succeed."""

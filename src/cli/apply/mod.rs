@@ -45,7 +45,7 @@ use self::waiting::Waiting;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::{Global, Output};
 use crate::common::wait::{WaitArgs, describe_wait};
-use crate::common::{files, text};
+use crate::common::{files, losses, text};
 use crate::security::approvals::report_proposed;
 
 /// Maximum size of a file.
@@ -159,9 +159,10 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         return summarize(&plan, 0, "nothing done", global).map(|()| Exit::Error);
     }
 
-    if runs && !args.yes && plan.steps.iter().any(|step| step.destroys) {
+    let loss = plan.steps.iter().any(|step| step.destroys).then_some("a step causes a loss");
+    if let Err(stop) = losses::confirm(loss, args.yes || !runs) {
         preview(&plan, &format!("{number}; nothing done"), Exit::Usage, global)?;
-        return Err(Stop::usage("a step causes a loss; add --yes to confirm"));
+        return Err(stop);
     }
 
     // Check all steps before the first one runs, so that a refusal does not leave the file half applied.

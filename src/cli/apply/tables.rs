@@ -15,6 +15,7 @@ use super::file::{DeclaredTable, DeclaredView, Name, history_ms};
 use super::order_views;
 use super::plan::ApplyPlan;
 use crate::common::exit::Ended;
+use crate::common::losses::Retention;
 use crate::common::{text, time};
 use crate::view::replacement::assess_replacement;
 use crate::view::serving::{ServingView, read_definition};
@@ -174,13 +175,11 @@ fn alter(
         step.loses("with fewer voters, the loss of a node can stop a shard");
     }
 
-    let ttl = |table: &Value| table["ttl"].as_str().and_then(|ttl| time::parse_duration(ttl).ok());
-    if ttl(new).is_some_and(|new| ttl(old).is_none_or(|old| new < old)) {
-        step.loses("rows that are written from now on expire sooner");
-    }
-    if new_ms < old_ms {
-        step.loses("older versions are deleted");
-    }
+    let retention = |table: &Value, history_ms| {
+        let ttl = table["ttl"].as_str().and_then(|ttl| time::parse_duration(ttl).ok());
+        Retention { history_ms, ttl_ms: ttl.map(|ttl| ttl.as_millis() as u64) }
+    };
+    retention(old, old_ms).losses(retention(new, new_ms)).into_iter().for_each(|loss| step.loses(loss));
     Ok(())
 }
 

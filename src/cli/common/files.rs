@@ -1,10 +1,12 @@
-//! Reads the files that commands need whole, and writes secrets.
+//! Reads the files that commands need whole, and writes secrets and users' data.
 
-use std::fs::{File, Permissions};
+use std::fs::{File, OpenOptions, Permissions};
 use std::io::{self, IsTerminal, Read};
-use std::os::unix::fs::{MetadataExt, PermissionsExt};
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt};
 use std::path::Path;
 
+use rustix::fs::Mode;
+use rustix::process::umask;
 use trivet_base::runtime::files::{Survives, replace_file_through};
 
 use super::exit::{Ended, Stop};
@@ -15,6 +17,8 @@ pub const PRIVATE: u32 = 0o600;
 pub const PUBLIC: u32 = 0o644;
 /// The bit of a mode that lets the group read.
 const GROUP_READS: u32 = 0o040;
+/// The bits of a mode that concern other users than the owner.
+const OTHERS_USE: u32 = 0o077;
 /// Longest file with a password, a token, a key or certificates.
 const SECRET_BYTES_MAX: usize = 1 << 20;
 
@@ -71,6 +75,27 @@ pub fn write(path: &Path, text: &str, mode: u32) -> Ended<()> {
         replace_file_through(file.as_file(), file.path(), path, text.as_bytes(), Survives::PowerLoss)
     };
     replace().map_err(|error| Stop::error(format!("cannot write {}: {error}", path.display())))
+}
+
+/// Opens a file for users' data. Only its owner may read it, also if it existed. Devices and pipes keep their mode.
+pub fn open_private(path: &Path, options: &mut OpenOptions) -> io::Result<File> {
+    let file = options.mode(PRIVATE).open(path)?;
+    let metadata = file.metadata()?;
+    if metadata.is_file() && metadata.mode() & OTHERS_USE != 0 {
+        let refused =
+            |error| io::Error::other(format!("its mode cannot be made private ({error}): choose another path"));
+        file.set_permissions(Permissions::from_mode(PRIVATE)).map_err(refused)?;
+    }
+    Ok(file)
+}
+
+/// Makes the files and folders that this process creates private. A mask that already excludes other users stays, so an
+/// operator can still let the group read.
+pub fn create_private_from_now_on() {
+    let old = umask(Mode::RWXG | Mode::RWXO);
+    if old.contains(Mode::RWXO) {
+        umask(old);
+    }
 }
 
 /// Reads a password from a file, or asks for it.

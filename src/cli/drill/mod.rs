@@ -25,6 +25,7 @@ use self::phases::{Drill, DrillPlan};
 use self::tally::DrillLimits;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
+use crate::common::losses;
 use crate::common::signals::Signals;
 use crate::common::time;
 
@@ -124,9 +125,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         }
         return Ok(Exit::Ok);
     }
-    if !yes {
-        return Err(Stop::usage(format!("the drill takes {} out of service; add --yes to confirm", plan.site)));
-    }
+    losses::confirm([format!("the drill takes {} out of service", plan.site)], yes)?;
 
     // A closed output must neither end the drill nor turn a stopped one into a success.
     let print = |line: String| drop(crate::common::output::print(&(line + "\n")));

@@ -21,8 +21,8 @@ const NAMES_WIDTH: usize = 200;
 /// The documents of a text.
 pub struct Documents {
     splitter: JsonSplitter,
-    /// The first two tables that lines of changes have named.
-    tables: Vec<String>,
+    /// The table that lines of changes have named.
+    table: Option<String>,
 }
 
 type Fields<'a> = BTreeMap<String, &'a RawValue>;
@@ -31,29 +31,25 @@ impl Documents {
     /// Reads the documents of a text. `lines` contains the line number of the text's next byte.
     pub fn new(text: DecodedText, lines: LineCounter, shape: &Shape) -> Documents {
         let splitter = JsonSplitter::new(text, lines, RECORD_BYTES_MAX);
-        Documents { splitter: splitter.unwrapping(shape.wrapper).within(shape.list.clone()), tables: Vec::new() }
+        Documents { splitter: splitter.unwrapping(shape.wrapper).within(shape.list.clone()), table: None }
     }
 
-    /// Warnings about the documents so far.
-    pub fn notes(&self) -> Vec<String> {
-        let [first, second] = self.tables.as_slice() else { return Vec::new() };
-        vec![format!(
-            "the file has changes of several tables, such as {first:?} and {second:?}, and an import writes all of \
-             them to one table; to keep them apart, select the lines of each table"
-        )]
+    /// Whether the documents so far are changes of a table.
+    pub fn are_changes(&self) -> bool {
+        self.table.is_some()
     }
 
     /// The next row; `None` at the end. Errors start with their line number. The boolean says whether more rows may
     /// follow.
     pub fn next(&mut self, shape: &Shape) -> Option<(Result<Row, String>, bool)> {
         Some(match self.splitter.next_document().transpose()? {
-            Ok(found) => (row(found.json, shape, found.line, &mut self.tables), found.is_whole),
+            Ok(found) => (row(found.json, shape, found.line, &mut self.table), found.is_whole),
             Err(error) => (Err(error), false),
         })
     }
 }
 
-fn row(document: &[u8], shape: &Shape, line: u64, tables: &mut Vec<String>) -> Result<Row, String> {
+fn row(document: &[u8], shape: &Shape, line: u64, table: &mut Option<String>) -> Result<Row, String> {
     let json = std::str::from_utf8(document).map_err(|_| format!("line {line}: not UTF-8"))?.trim_ascii_end();
     let fields: Fields<'_> = serde_json::from_str(json).map_err(|error| {
         format!(
@@ -64,7 +60,7 @@ fn row(document: &[u8], shape: &Shape, line: u64, tables: &mut Vec<String>) -> R
     })?;
 
     let row = match &shape.key {
-        None => exported(&fields, line, tables),
+        None => exported(&fields, line, table),
         Some(template) => template.key(|name| key_field(&fields, name, line)).map(|key| {
             let value = if json.contains(['\n', '\r']) { text::compact_json(json) } else { json.to_owned() };
             Row { line, key, value: value.into(), expires_ms: None }
@@ -118,7 +114,7 @@ fn describe_error(json: &str, error: &serde_json::Error) -> String {
 
 /// Reads the key, value and expiry time from a line of `trivet export`, or from a change as links and
 /// `mirror rejoin` write it.
-fn exported(fields: &Fields<'_>, line: u64, tables: &mut Vec<String>) -> Result<Row, String> {
+fn exported(fields: &Fields<'_>, line: u64, table: &mut Option<String>) -> Result<Row, String> {
     let quoted = |name: &str| fields.get(name).and_then(|value| serde_json::from_str::<String>(value.get()).ok());
     let is_change = ["type", "table", "version", "expires_ms"].iter().all(|name| fields.contains_key(*name));
     let bytes = |name: &str| match (quoted(name), quoted(&format!("{name}_hex"))) {
@@ -134,8 +130,13 @@ fn exported(fields: &Fields<'_>, line: u64, tables: &mut Vec<String>) -> Result<
     let mut expires_ms = quoted("expires").map(|time| time::parse_time_ms(&time)).transpose()?;
     if is_change {
         expires_ms = expires_ms.or_else(|| fields.get("expires_ms")?.get().parse().ok());
-        let table = quoted("table").filter(|table| tables.len() < 2 && !tables.contains(table));
-        tables.extend(table);
+        let named = quoted("table").unwrap_or_default();
+        let first = table.get_or_insert_with(|| named.clone());
+        if *first != named {
+            return Err(format!(
+                "the file has changes of several tables, such as {first:?} and {named:?}; select the lines of one table"
+            ));
+        }
     }
     Ok(Row { line, key: bytes("key")?, value: bytes("value")?, expires_ms })
 }

@@ -1,6 +1,6 @@
 //! Writes rows to a table with many puts in flight, and saves the progress.
 //!
-//! Two writes of the same key are never in flight together, so the last row with a key wins.
+//! Two writes of the same key are never in flight together, so the last change of a key wins.
 //!
 //! The checkpoint stores how many rows from the beginning of the file are acknowledged, and a checksum of these rows. A
 //! resumed import reads these rows again. It skips them if the checksum still matches; otherwise the caller starts from
@@ -71,6 +71,8 @@ pub enum LoadOutcome {
     All {
         /// Rows in the file.
         rows: u64,
+        /// Their checksum.
+        digest: u32,
         /// Rows that had already expired and were not written.
         expired: u64,
     },
@@ -89,7 +91,7 @@ pub struct RowLoader<'a> {
     pub admin: Admin,
     /// Maximum number of writes in flight; `None` if it follows the speed of the cluster.
     pub in_flight_max: Option<usize>,
-    /// Where the position is saved; `None` for a source that cannot be read again.
+    /// Where the position is saved; `None` for a pipe without `--checkpoint`.
     pub checkpoint: Option<&'a Checkpoint>,
     /// Clock for checkpoints.
     pub clock: Clock,
@@ -182,7 +184,7 @@ impl RowLoader<'_> {
 
         let Some(mut stop) = failure else {
             self.check_table().await?;
-            return Ok(LoadOutcome::All { rows: number, expired });
+            return Ok(LoadOutcome::All { rows: number, digest: digest.finalize(), expired });
         };
 
         if done.upto > 0 {
@@ -211,7 +213,8 @@ impl RowLoader<'_> {
     }
 }
 
-fn add_row(digest: &mut crc32fast::Hasher, row: &Row) {
+/// Adds a row to the checksum of its file.
+pub fn add_row(digest: &mut crc32fast::Hasher, row: &Row) {
     digest.update(&(row.key.len() as u64).to_le_bytes());
     digest.update(&row.key);
     digest.update(&(row.value.len() as u64).to_le_bytes());

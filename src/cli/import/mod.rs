@@ -1,25 +1,27 @@
 //! `trivet import`: writes the rows of a file to a table as keys and JSON documents.
 //!
-//! After a successful import, every row is in the table. If several rows have the same key, the last one wins, and
-//! a warning counts them (`repeats`). One thread reads and parses the rows ahead (`rows`), while many puts are in
-//! flight (`load`, `flight`).
+//! After a successful import, every row is in the table. The import first reads the whole file (`check`), and refuses
+//! it if a row is invalid or if different rows have one key (`repeats`). Then it reads the file again (`input`): one
+//! thread parses the rows ahead (`rows`), while many puts are in flight (`load`, `flight`).
 //!
 //! An interrupted import leaves a checkpoint next to the file. The next run continues from the checkpoint if the rows
 //! before it are unchanged. Otherwise it imports all rows again, which is safe because repeating a put leaves the same
-//! value. The import stops at the first row that cannot be read or is rejected, and the error names its line. The rows
+//! value. The import stops at the first row that the cluster rejects, and the error names its line. The rows
 //! before it stay in the table.
 //!
 //! How a file is processed: `decode` decompresses it and converts it to UTF-8. `documents` parses JSON. For CSV,
-//! `records` splits the text into records, `header` detects the layout, `cell` determines the type of a value, and
-//! `table` combines these steps.
+//! `records` splits the text into records, `header` detects the layout, `cell` determines the type of a value,
+//! `totals` finds lines of sums, and `table` combines these steps.
 //!
 //! An import never deletes keys. Each row is a separate put, so the import as a whole is not atomic.
 
 pub mod cell;
+mod check;
 mod decode;
 mod documents;
 mod flight;
 mod header;
+pub(crate) mod input;
 mod load;
 mod nested;
 pub(crate) mod options;
@@ -29,27 +31,28 @@ pub mod rows;
 pub(crate) mod sorter;
 pub(crate) mod splitter;
 mod table;
+mod totals;
 
 use std::io::IsTerminal;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use indicatif::{ProgressBar, ProgressDrawTarget, ProgressFinish, ProgressStyle};
 use serde_json::json;
 use tokio::sync::mpsc;
 use trivet_base::runtime::{Clock, Task, spawn_blocking};
-use trivet_base::types::{Action, Operation, Template, Write};
+use trivet_base::types::Template;
 use trivet_client::bulk::RowWriter;
 
+use self::check::{CheckedFile, check};
+use self::input::Input;
 use self::load::{ImportPosition, LoadOutcome, RowLoader};
 use self::options::FileOptions;
-use self::repeats::{Repeats, SeenKeys};
-use self::rows::{Format, LINE_FIELD, Row, Rows, Shape};
+use self::rows::{Format, OpenedFile, Row, Shape};
 use super::checkpoint::Checkpoint;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::limits::DryRun;
 use crate::common::text;
 
 /// Rows that the reading thread sends at a time: enough to make the overhead negligible.
@@ -57,17 +60,14 @@ const CHUNK_ROWS: usize = 256;
 /// Groups of rows that are read ahead. Together they have about two thousand rows, so the network never waits for the
 /// disk.
 const CHUNKS_AHEAD: usize = 8;
-/// Rows shown by `--dry-run`.
-const SAMPLE_ROWS: usize = 3;
-/// Path under which the standard input can be opened as a file.
-const STANDARD_INPUT: &str = "/dev/stdin";
 
 /// Imports a file into a table: CSV with a header or JSON documents, also gzipped.
 ///
 /// Each row becomes one JSON document. --key is a template for its key, with field names in braces. Write {{ and }} for
-/// literal braces: '{{{user_id}}}:{order_id}' gives all orders of a user the same tag. Values in CSV files become
-/// numbers, true, false, null (if empty) or text. Without --key, the file must be one that `trivet export` wrote.
+/// literal braces: '{{{user_id}}}:{order_id}' gives all orders of a user the same tag. A CSV column holds
+/// numbers, booleans or text, and null for an empty cell. Without --key, the file must be one that `trivet export` wrote.
 ///
+/// The command checks the whole file first. It writes nothing if a row is invalid, or if different rows have one key.
 /// If an import is interrupted, run the same command again to continue it.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "\
@@ -94,24 +94,21 @@ pub struct Args {
     /// Checkpoint file [default: next to the input file; none for the standard input and pipes]
     #[arg(long, value_name = "PATH")]
     checkpoint: Option<PathBuf>,
-    /// Read the whole file and show the first rows; write nothing
+    /// Check the whole file and show the first rows; write nothing
     #[arg(long)]
     dry_run: bool,
 }
 
 /// Runs `import`.
-pub async fn run(mut args: Args, global: &Global) -> Ended {
-    if args.file == Path::new("-") {
-        args.file = STANDARD_INPUT.into();
-    }
+pub async fn run(args: Args, global: &Global) -> Ended {
+    let input = Input::open(&args.file).map_err(|error| Stop::error(error).about(args.file.display()))?;
     let shape =
         Shape { key: args.key.clone(), hex: args.hex, ..args.reading.shape(Format::from_file_name(&args.file)) };
     if args.dry_run {
-        return dry_run(&args.file, shape, global).await;
+        return preview(&check(&input, shape, global).await?, global);
     }
 
-    let is_rereadable = can_be_read_again(&args.file)?;
-    let checkpoint = checkpoint_of(&args, is_rereadable);
+    let checkpoint = checkpoint_of(&args, input.is_file());
     let stored =
         checkpoint.as_ref().map(Checkpoint::load::<StoredPosition>).transpose().map_err(Stop::error)?.flatten();
 
@@ -124,6 +121,8 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
 
     let clock = Clock::system();
     let start = clock.now();
+    let file = check(&input, shape, global).await?;
+
     // An export states the expiry of each row.
     let skips_default_ttl = args.key.is_none() && descriptor.default_ttl_ms.is_some();
     let writer = RowWriter::new(&client, client.table(&*args.table), clock.clone());
@@ -136,35 +135,24 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
         clock: clock.clone(),
     };
 
-    // The second round, if there is one, starts at the beginning and cannot find changed rows.
-    let (rows, expired, findings) = loop {
-        let mut source = ReadAhead::open(&args.file, shape.clone(), progress(&args.file, is_rereadable)?)?;
-        let loaded = load.run(&mut source, &from).await;
-        source.bar.finish_and_clear();
-        match loaded? {
-            LoadOutcome::All { rows, expired } => break (rows, expired, source.findings().await),
-            LoadOutcome::Changed if is_rereadable => {
-                note(&format!(
-                    "the {} already imported have changed in the file; importing from the beginning",
-                    text::count(from.rows, "row")
-                ));
-                from = beginning.clone();
-            }
-            LoadOutcome::Changed => {
-                let path = args.checkpoint.unwrap_or_default();
-                return Err(Stop::error(format!(
-                    "the rows already imported have changed, and {} can be read only once; remove the checkpoint {} and run the same \
-                     command again",
-                    args.file.display(),
-                    path.display()
-                )));
-            }
+    let mut loaded = load.run(&mut ReadAhead::open(&input, file.shape.clone())?, &from).await?;
+    if loaded == LoadOutcome::Changed {
+        let rows = text::count(from.rows, "row");
+        note(&format!("the {rows} already imported have changed in the file; importing from the beginning"));
+        from = beginning;
+        loaded = load.run(&mut ReadAhead::open(&input, file.shape.clone())?, &from).await?;
+    }
+    let expired = match loaded {
+        LoadOutcome::All { rows, digest, expired } if (rows, digest) == (file.rows, file.digest) => expired,
+        _ => {
+            let why = "the file has changed during the import, so the table may have unchecked rows: run it again";
+            return Err(Stop::error(why).about(args.file.display()));
         }
     };
     checkpoint.map_or(Ok(()), |checkpoint| checkpoint.remove()).map_err(Stop::error)?;
 
     let seconds = (clock.now() - start).as_secs_f64();
-    let repeated = findings.report(&shape);
+    file.notes.iter().for_each(|text| note(text));
     if args.table == "orders" && client.admin().table("order_keys").await.is_ok() {
         note(
             "the business keys of these rows are not reserved, so `trivet order create` can create them again; \
@@ -172,6 +160,7 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
         );
     }
 
+    let CheckedFile { rows, repeated, .. } = file;
     ImportSummary { rows, expired, repeated, resumed_after: from.rows, seconds }.print(&args.table, global)?;
     Ok(Exit::Ok)
 }
@@ -195,8 +184,8 @@ struct ImportSummary {
     /// All rows of the file, including the expired ones and those of an earlier run.
     rows: u64,
     expired: u64,
-    /// The rows that repeat a key; `None` if they could not be counted.
-    repeated: Option<u64>,
+    /// The rows that repeat a key.
+    repeated: u64,
     /// The rows that an earlier run had imported.
     resumed_after: u64,
     seconds: f64,
@@ -219,8 +208,12 @@ impl ImportSummary {
                 0 => String::new(),
                 _ => format!("; skipped {} that had expired", text::count(expired, "row")),
             };
-            let rows = text::count(rows - expired, "row");
-            say!("imported {rows} into {table}{resumed} in {seconds:.1} s, {rate:.0} rows/s{left_out}");
+            let repeats = match repeated {
+                0 => String::new(),
+                _ => format!("; the file has {} of their keys", text::count(repeated, "repeat")),
+            };
+            let rows = text::count((rows - expired).saturating_sub(repeated), "row");
+            say!("imported {rows} into {table}{resumed} in {seconds:.1} s, {rate:.0} rows/s{repeats}{left_out}");
         }
         Ok(())
     }
@@ -241,39 +234,14 @@ enum StoredPosition {
 struct Findings {
     /// How values were read.
     notes: Vec<String>,
-    /// `None` if they could not be counted.
-    repeats: Option<Repeats>,
-}
-
-impl Findings {
-    /// Prints the findings. Returns the number of rows that repeat a key.
-    fn report(self, shape: &Shape) -> Option<u64> {
-        self.notes.iter().for_each(|text| note(text));
-        let Repeats { rows, example } = self.repeats?;
-        if rows > 0 {
-            let advice = match &shape.key {
-                None => String::new(),
-                Some(key) if key.fields().any(|name| name == LINE_FIELD) => {
-                    "; to keep all rows, write each on a line of its own".to_owned()
-                }
-                Some(_) => format!("; to keep all rows, add a field or the line number {{{LINE_FIELD}}} to --key"),
-            };
-            let rows = text::count(rows, "row");
-            eprintln!("warning: later rows with the same key replace {rows}, first {example}{advice}");
-        }
-        Some(rows)
-    }
+    /// The CSV columns whose values have several types.
+    mixed: Vec<String>,
+    /// Whether the rows are changes, as links write them.
+    are_changes: bool,
 }
 
 fn note(text: &str) {
     eprintln!("note: {text}");
-}
-
-/// Whether the source gives the same rows when it is opened again. Pipes and the standard input do not.
-fn can_be_read_again(file: &Path) -> Ended<bool> {
-    let metadata =
-        std::fs::metadata(file).map_err(|error| Stop::error(format!("cannot read {}: {error}", file.display())))?;
-    Ok(metadata.is_file() && !file.starts_with("/dev") && !file.starts_with("/proc"))
 }
 
 fn checkpoint_of(args: &Args, beside: bool) -> Option<Checkpoint> {
@@ -287,52 +255,31 @@ fn checkpoint_of(args: &Args, beside: bool) -> Option<Checkpoint> {
     path.map(|path| Checkpoint::new(path, "import".to_owned()))
 }
 
-async fn dry_run(file: &Path, shape: Shape, global: &Global) -> Ended {
-    let about = |error: String| Stop::error(format!("{}: {error}", file.display()));
-    let mut rows = Rows::open(file, shape.clone(), Arc::default()).map_err(about)?;
-    let mut count = 0u64;
-    let mut longest = 0;
-    let mut shown = Vec::new();
-    let mut keys = SeenKeys::default();
-    let mut limits = DryRun::new(global);
-
-    while let Some(row) = rows.next() {
-        let row = row.map_err(about)?;
-        let put = Operation { key: row.key.clone(), action: Action::Put { value: row.value.clone(), ttl_ms: None } };
-        let checked = limits.check(Write { operations: vec![put], ..Write::default() }).await;
-        checked.map_err(|stop| stop.about(format!("{}: line {}", file.display(), row.line)))?;
-        keys.add(&row.key, row.line);
-        count += 1;
-        longest = longest.max(row.value.len());
-        if shown.len() < SAMPLE_ROWS {
-            shown.push(row);
-        }
-    }
-
-    let repeated = Findings { notes: rows.notes(), repeats: keys.repeats() }.report(&shape);
+fn preview(file: &CheckedFile, global: &Global) -> Ended {
+    file.notes.iter().for_each(|text| note(text));
     if global.json() {
-        say!("{}", json!({"rows": count, "repeated": repeated, "value_bytes_max": longest}));
+        say!("{}", json!({"rows": file.rows, "repeated": file.repeated, "value_bytes_max": file.value_bytes_max}));
     } else {
-        for row in &shown {
+        for row in &file.samples {
             say!("{}  {}", text::show(&row.key), text::show(&row.value));
         }
-        let count = text::count(count, "row");
-        let longest = text::count(longest, "byte");
+        let count = text::count(file.rows, "row");
+        let longest = text::count(file.value_bytes_max, "byte");
         say!("{count}, values of up to {longest}; nothing written (--dry-run)");
     }
     Ok(Exit::Ok)
 }
 
 /// A progress bar over the bytes of the file, or a spinner for a pipe; hidden if the standard error is not a terminal.
-fn progress(file: &Path, sized: bool) -> Ended<ProgressBar> {
+fn progress(input: &Input) -> Ended<ProgressBar> {
     if !std::io::stderr().is_terminal() {
         return Ok(ProgressBar::hidden());
     }
-    if !sized {
+    if !input.is_file() {
         return Ok(ProgressBar::new_spinner());
     }
 
-    let length = std::fs::metadata(file)?.len();
+    let length = std::fs::metadata(input.path())?.len();
     let bar = ProgressBar::with_draw_target(Some(length), ProgressDrawTarget::stderr());
     let style = ProgressStyle::with_template("{bar:40} {percent:>3} %  {msg}  {elapsed}, {eta} to go");
     Ok(bar.with_style(style.expect("the template is valid")))
@@ -350,23 +297,20 @@ struct ReadAhead {
 }
 
 impl ReadAhead {
-    fn open(file: &Path, shape: Shape, bar: ProgressBar) -> Ended<ReadAhead> {
-        let name = file.display().to_string();
+    fn open(input: &Input, shape: Shape) -> Ended<ReadAhead> {
+        let name = input.path().display().to_string();
+        let bar = progress(input)?.with_finish(ProgressFinish::AndClear);
         let read_bytes = Arc::new(AtomicU64::new(0));
-        let mut rows =
-            Rows::open(file, shape, read_bytes.clone()).map_err(|error| Stop::error(format!("{name}: {error}")))?;
+        let rows = OpenedFile::open(input, &shape, read_bytes.clone()).and_then(|file| file.rows(shape));
+        let mut rows = rows.map_err(|error| Stop::error(error).about(&name))?;
 
         let (sender, chunks) = mpsc::channel(CHUNKS_AHEAD);
         let thread = spawn_blocking(move || {
-            let mut keys = SeenKeys::default();
             loop {
                 let mut chunk = Vec::with_capacity(CHUNK_ROWS);
                 while chunk.len() < CHUNK_ROWS
                     && let Some(row) = rows.next()
                 {
-                    if let Ok(row) = &row {
-                        keys.add(&row.key, row.line);
-                    }
                     let failed = row.is_err();
                     chunk.push(row);
                     if failed {
@@ -379,9 +323,11 @@ impl ReadAhead {
                     return Findings::default();
                 }
                 if last {
-                    // The last writes need not wait for the count.
-                    drop(sender);
-                    return Findings { notes: rows.notes(), repeats: keys.repeats() };
+                    return Findings {
+                        notes: rows.notes(),
+                        mixed: rows.mixed_columns(),
+                        are_changes: rows.are_changes(),
+                    };
                 }
             }
         });
@@ -404,8 +350,8 @@ impl ReadAhead {
     }
 
     /// Waits until the reading thread ends.
-    async fn findings(self) -> Findings {
+    async fn findings(self) -> Ended<Findings> {
         drop(self.chunks);
-        self.thread.await.unwrap_or_default()
+        self.thread.await.map_err(|_| Stop::error("the reader has failed: run the command again"))
     }
 }

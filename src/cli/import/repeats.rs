@@ -1,5 +1,6 @@
-//! Counts the rows of a file that repeat the key of an earlier row.
+//! Finds the rows of a file that repeat the key of an earlier row, in bounded memory.
 
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::io;
 
 use super::sorter::{SORT_BYTES_MAX, SortEntry, Sorter, describe_failure};
@@ -8,38 +9,38 @@ use crate::common::text;
 /// Maximum length of a key in a message, in characters.
 const KEY_WIDTH: usize = 80;
 
-/// The keys of a file. A failure to store them ends only the count, and not the import.
-pub struct SeenKeys(io::Result<Sorter>);
+/// The keys of a file, each with a hash of its row.
+pub struct SeenKeys(Sorter);
 
-/// The rows that repeat a key.
+/// The rows that repeat a key. The first row with each key does not count.
 #[derive(Debug, Default)]
 pub struct Repeats {
-    /// The number of such rows. The first row with each key does not count.
+    /// The number of such rows.
     pub rows: u64,
-    /// Names the first one, such as "'a' on lines 2 and 7".
+    /// The number of those that differ from the previous row with their key.
+    pub differing: u64,
+    /// Names the first one that differs, such as "'a' on lines 2 and 7".
     pub example: String,
 }
 
 impl Default for SeenKeys {
     fn default() -> SeenKeys {
-        SeenKeys(Ok(Sorter::new(SORT_BYTES_MAX)))
+        SeenKeys(Sorter::new(SORT_BYTES_MAX))
     }
 }
 
 impl SeenKeys {
-    /// Records the key of a row.
-    pub fn add(&mut self, key: &[u8], line: u64) {
-        if let Ok(sorter) = &mut self.0
-            && let Err(error) = sorter.add(SortEntry { key: key.into(), line, value: Box::default() })
-        {
-            self.0 = Err(error);
-        }
+    /// Records the key and the content of a row.
+    pub fn add(&mut self, key: &[u8], line: u64, content: impl Hash) -> Result<(), String> {
+        let mut hasher = DefaultHasher::new();
+        content.hash(&mut hasher);
+        let value = hasher.finish().to_le_bytes().into();
+        self.0.add(SortEntry { key: key.into(), line, value }).map_err(describe_failure)
     }
 
-    /// Counts the repeats. Prints a warning and returns `None` if that fails.
-    pub fn repeats(self) -> Option<Repeats> {
-        let warn = |error| eprintln!("warning: repeated keys were not counted: {}", describe_failure(error));
-        self.0.and_then(count).map_err(warn).ok()
+    /// Counts the repeats.
+    pub fn repeats(self) -> Result<Repeats, String> {
+        count(self.0).map_err(describe_failure)
     }
 }
 
@@ -50,8 +51,10 @@ fn count(keys: Sorter) -> io::Result<Repeats> {
     for entry in keys.sorted()? {
         let entry = entry?;
         if let Some(previous) = previous.filter(|previous| previous.key == entry.key) {
+            let differs = previous.value != entry.value;
             repeats.rows += 1;
-            if entry.line < example_line {
+            repeats.differing += u64::from(differs);
+            if differs && entry.line < example_line {
                 example_line = entry.line;
                 let key = text::show_within(&entry.key, Some(KEY_WIDTH));
                 repeats.example = format!("'{key}' on lines {} and {}", previous.line, entry.line);

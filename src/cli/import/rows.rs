@@ -1,6 +1,5 @@
 //! Reads the rows of a file as keys and values: CSV with a header, JSON documents, or the output of `trivet export`.
 
-use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 use std::sync::Arc;
@@ -13,6 +12,7 @@ use super::cell::Mark;
 use super::decode::{DecodedText, Encoding};
 use super::documents::Documents;
 use super::header::column_names;
+use super::input::Input;
 use super::records::{LineCounter, skip_line};
 use super::table::CsvRows;
 
@@ -66,6 +66,8 @@ pub struct Shape {
     pub mapped: Vec<String>,
     /// CSV columns that stay text if the file has them.
     pub optional_text: Vec<String>,
+    /// CSV columns that become text, because their values have several types.
+    pub mixed: Vec<String>,
     /// JSON: an object that begins with a list of this name only wraps the documents in that list.
     pub wrapper: Option<&'static str>,
     /// JSON: the path of the lists whose elements are the documents.
@@ -115,9 +117,8 @@ pub struct OpenedFile {
 
 impl OpenedFile {
     /// Opens a file. `read_bytes` counts the bytes read from disk.
-    pub fn open(path: &Path, shape: &Shape, read_bytes: Arc<AtomicU64>) -> Result<OpenedFile, String> {
-        let file = File::open(path).map_err(|error| format!("cannot open the file: {error}"))?;
-        OpenedFile::new(Counting { inner: file, read_bytes }, shape)
+    pub(crate) fn open(input: &Input, shape: &Shape, read_bytes: Arc<AtomicU64>) -> Result<OpenedFile, String> {
+        OpenedFile::new(Counting { inner: input.reader()?, read_bytes }, shape)
     }
 
     fn new(source: impl Read + Send + 'static, shape: &Shape) -> Result<OpenedFile, String> {
@@ -158,11 +159,6 @@ impl OpenedFile {
 }
 
 impl Rows {
-    /// Opens a file. `read_bytes` counts the bytes read from disk.
-    pub fn open(path: &Path, shape: Shape, read_bytes: Arc<AtomicU64>) -> Result<Rows, String> {
-        OpenedFile::open(path, &shape, read_bytes)?.rows(shape)
-    }
-
     /// Reads rows from any source.
     pub fn new(source: impl Read + Send + 'static, shape: Shape) -> Result<Rows, String> {
         OpenedFile::new(source, &shape)?.rows(shape)
@@ -195,8 +191,29 @@ impl Rows {
     pub fn notes(&self) -> Vec<String> {
         match &self.source {
             RowParser::Table(table) => table.notes(),
-            RowParser::Documents(documents) => documents.notes(),
+            RowParser::Documents(_) => Vec::new(),
         }
+    }
+
+    /// The CSV columns whose values so far have several types, and that [`Shape::mixed`] must therefore name.
+    pub fn mixed_columns(&self) -> Vec<String> {
+        match &self.source {
+            RowParser::Table(table) => table.mixed_columns(),
+            RowParser::Documents(_) => Vec::new(),
+        }
+    }
+
+    /// The number of lines of totals that were left out so far.
+    pub fn lines_of_totals(&self) -> u64 {
+        match &self.source {
+            RowParser::Table(table) => table.totals.map_or(0, |(count, _)| count),
+            RowParser::Documents(_) => 0,
+        }
+    }
+
+    /// Whether the rows so far are changes of a table, as links write them.
+    pub fn are_changes(&self) -> bool {
+        matches!(&self.source, RowParser::Documents(documents) if documents.are_changes())
     }
 }
 
@@ -445,14 +462,63 @@ mod tests {
     }
 
     #[test]
-    fn import_notes_name_columns_that_mix_text_with_numbers() {
-        let mut rows = Rows::new("id,zip\n1,01569\n2,80331\n".as_bytes(), csv()).expect("a header");
+    fn an_imported_column_with_several_types_becomes_text() {
+        let table = "id,zip,flag,n\n1,01569,TRUE,\n2,80331,1,2\n3,,,3\n";
+        let mut rows = Rows::new(table.as_bytes(), csv()).expect("a header");
         while rows.next().is_some() {}
-        let notes = rows.notes();
-        assert!(
-            notes.len() == 1 && notes[0].starts_with("column 'zip' is text in 1 row (first on line 2)"),
-            "{notes:?}"
-        );
+        let mixed = rows.mixed_columns();
+        assert_eq!(mixed, ["zip", "flag"]);
+
+        let values: Vec<String> = good(table, Shape { mixed, ..csv() }).into_iter().map(|(_, value)| value).collect();
+        let expected = [
+            r#"{"id":1,"zip":"01569","flag":"TRUE","n":null}"#,
+            r#"{"id":2,"zip":"80331","flag":"1","n":2}"#,
+            r#"{"id":3,"zip":null,"flag":null,"n":3}"#,
+        ];
+        assert_eq!(values, expected);
+    }
+
+    #[test]
+    fn a_line_of_totals_is_no_imported_row() {
+        let lines = |table: &str| {
+            let keys = good(table, shape(Format::Csv, "{#line}")).into_iter().map(|(key, _)| key);
+            keys.collect::<Vec<_>>().join(" ")
+        };
+        for (table, expected) in [
+            ("id,name,amount\n1,tea,0.1\n2,cup,0.2\nTotal,,0.30\n", "2 3"),
+            ("id;name;amount\n1;tea;1.000,50\n2;cup;2,25\n;Summe:;1.002,75\n", "2 3"),
+            ("brand,n\nShell,3\nAral,4\nGRAND TOTAL,7\n", "2 3"),
+            ("zone,shop,n\nE,a,1\nE,b,2\nE Total,,3\nW,c,5\nW Total,,5\nGrand Total,,8\n", "2 3 5"),
+            ("name,n\na,1\nb,2\nc,4\n,7\n", "2 3 4"),
+            // These only resemble totals.
+            ("brand,n\nShell,3\nAral,4\nTotal,5\n", "2 3 4"),
+            ("brand,n\nShell,1\nTotal,1\n", "2 3"),
+            ("brand,land,n\nShell,NL,3\nAral,DE,4\nTotal,FR,7\n", "2 3 4"),
+            ("name,n\na,1\nb,1\n,2\n", "2 3 4"),
+            ("id,name,amount\nTotal,,9\n1,tea,1\n", "2 3"),
+        ] {
+            assert_eq!(lines(table), expected, "{table}");
+        }
+        for total in ["9", "$3.00"] {
+            let refused = error(format!("id,name,amount\n1,tea,1\n2,cup,2\nTotal,,{total}\n"), csv());
+            assert!(refused.starts_with("line 4: the line looks like totals"), "{refused}");
+        }
+    }
+
+    #[test]
+    fn imported_changes_must_belong_to_one_table() {
+        let change = |table: &str| {
+            format!(r#"{{"type":"put","table":"{table}","version":"1","expires_ms":null,"key":"k","value":"v"}}"#)
+                + "\n"
+        };
+        let mut rows = Rows::new(io::Cursor::new(change("a").repeat(2)), shape(Format::Jsonl, "")).expect("a file");
+        assert!(rows.next().is_some_and(|row| row.is_ok()) && rows.are_changes());
+        let refused = error(change("a") + &change("b"), shape(Format::Jsonl, ""));
+        assert!(refused.starts_with("line 2: the file has changes of several tables"), "{refused}");
+    }
+
+    #[test]
+    fn an_import_notes_another_letter_case_of_the_header() {
         let mut rows = Rows::new("ID,Zip\n1,7\n".as_bytes(), csv()).expect("a header");
         assert_eq!(rows.next().expect("a row").expect("good").value, "{\"id\":1,\"zip\":7}");
         assert!(rows.notes()[0].ends_with("the fields of the documents are id, zip"));

@@ -20,7 +20,7 @@ pub struct SortEntry {
     pub key: Box<[u8]>,
     /// The line on which the row starts, counted from 1.
     pub line: u64,
-    /// Empty if the caller only looks for repeated keys.
+    /// The content of the row, or its hash.
     pub value: Box<[u8]>,
 }
 

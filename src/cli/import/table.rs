@@ -8,32 +8,39 @@ use super::decode::DecodedText;
 use super::header::{CsvColumn, CsvLayout, SEPARATORS, has_line, reader};
 use super::records::{LineCounter, Records, skip_line};
 use super::rows::{LINE_FIELD, Row, Shape};
+use super::totals::{ColumnSums, LineKind};
 use crate::common::{text, time};
 
 /// Maximum number of columns with mixed types that are listed after an import.
 const MIXED_NAMED_MAX: usize = 10;
+const UNCLEAR_TOTALS: &str = "the line looks like totals, but it does not have the sums of the rows above; remove it, \
+                              or move it directly below the header if it is a row";
 
 /// The rows of a CSV file.
 pub struct CsvRows {
     reader: csv::Reader<Records>,
     record: csv::StringRecord,
     header: CsvLayout,
-    /// For each column, its name and the number of values of each type.
+    /// For each column, its name and the types of its values.
     tallies: Vec<ColumnTypes>,
+    sums: ColumnSums,
+    /// The number of lines of totals, and the first one.
+    pub totals: Option<(u64, u64)>,
 }
 
 /// A document as JSON, and its key fields as text.
 type Document<'n> = (String, Vec<(&'n str, String)>);
 
-/// Counts the types of the values in a column.
+/// The types of the values in a column.
 #[derive(Debug, Default)]
 struct ColumnTypes {
     name: String,
     name_json: String,
     as_text: bool,
-    typed: u64,
-    text: u64,
-    first_text: u64,
+    /// Whether [`Shape::mixed`] names the column.
+    is_known_mixed: bool,
+    /// The first lines with a text, a number and a boolean.
+    first_lines: [Option<u64>; 3],
 }
 
 impl CsvRows {
@@ -50,6 +57,7 @@ impl CsvRows {
             ColumnTypes {
                 name_json: serde_json::Value::from(&*name).to_string(),
                 as_text: shape.is_text(&name),
+                is_known_mixed: shape.mixed.contains(&name),
                 name,
                 ..ColumnTypes::default()
             }
@@ -62,7 +70,7 @@ impl CsvRows {
         if header.in_file {
             while reader.read_record(&mut record).map_err(|error| error.to_string())? && is_blank(&record) {}
         }
-        Ok(CsvRows { reader, record, header, tallies })
+        Ok(CsvRows { reader, record, header, tallies, sums: ColumnSums::default(), totals: None })
     }
 
     /// The next row; `None` at the end. Errors start with their line number. The boolean says whether more rows may
@@ -79,8 +87,15 @@ impl CsvRows {
                 Ok(true) if self.is_footer() => return None,
                 Ok(true) => {
                     let line = self.reader.get_ref().line();
-                    let row = self.row(shape, line).map_err(|error| format!("line {line}: {error}"));
-                    return Some((row, true));
+                    let row = match self.kind_of_line(shape) {
+                        LineKind::Row => self.row(shape, line),
+                        LineKind::Totals => {
+                            self.totals.get_or_insert((0, line)).0 += 1;
+                            continue;
+                        }
+                        LineKind::Unclear => Err(UNCLEAR_TOTALS.to_owned()),
+                    };
+                    return Some((row.map_err(|error| format!("line {line}: {error}")), true));
                 }
             }
         }
@@ -89,6 +104,16 @@ impl CsvRows {
     /// Whether the current record begins the closing lines of one of eBay's reports. It is too short to be a row.
     fn is_footer(&self) -> bool {
         self.record.len() < self.header.columns.len() && self.record.get(1) == Some("record(s) downloaded")
+    }
+
+    fn kind_of_line(&mut self, shape: &Shape) -> LineKind {
+        // An export has no totals, and its keys may be any words.
+        if shape.key.is_none() {
+            return LineKind::Row;
+        }
+        let cell = |field| Cell::read(field, self.header.decimal).unwrap_or(Cell::Text(field));
+        let cells: Vec<Cell<'_>> = self.record.iter().map(cell).collect();
+        self.sums.add(&cells)
     }
 
     fn row(&mut self, shape: &Shape, line: u64) -> Result<Row, String> {
@@ -154,6 +179,7 @@ impl CsvRows {
                 self.header.decimal = DecimalMark::Known(mark);
             }
             tally.add(&cell, line);
+            let cell = if tally.is_known_mixed && cell != Cell::Null { Cell::Text(plain) } else { cell };
 
             if document.len() > 1 {
                 document.push(',');
@@ -199,27 +225,29 @@ impl CsvRows {
         Ok(Row { line, key: bytes("key")?, value: bytes("value")?, expires_ms })
     }
 
+    /// The columns whose values so far have several types.
+    pub fn mixed_columns(&self) -> Vec<String> {
+        self.tallies.iter().filter(|tally| tally.is_mixed()).map(|tally| tally.name.clone()).collect()
+    }
+
     /// Notes for the user about how the values were interpreted.
     pub fn notes(&self) -> Vec<String> {
-        let mixed: Vec<&ColumnTypes> = self.tallies.iter().filter(|tally| tally.typed > 0 && tally.text > 0).collect();
         let mut notes: Vec<String> = self.header.note.iter().cloned().collect();
+        notes
+            .extend(self.totals.map(|(count, first)| {
+                format!("left out {} of totals, first line {first}", text::count(count, "line"))
+            }));
+
+        let mixed: Vec<&ColumnTypes> = self.tallies.iter().filter(|tally| tally.is_known_mixed).collect();
         notes.extend(mixed.iter().take(MIXED_NAMED_MAX).map(|tally| {
-            format!(
-                "column '{}' is text in {} (first on line {}) and a number or boolean in {}; --text {} keeps all of them \
-                 as text",
-                tally.name,
-                text::count(tally.text, "row"),
-                tally.first_text,
-                text::count(tally.typed, "row"),
-                tally.name
-            )
+            let kinds = ["text", "a number", "a boolean"].into_iter().zip(tally.first_lines);
+            let kinds: Vec<String> =
+                kinds.filter_map(|(kind, line)| Some(format!("{kind} on line {}", line?))).collect();
+            format!("column '{}' is text in all rows, because it has {}", tally.name, kinds.join(" and "))
         }));
 
         if mixed.len() > MIXED_NAMED_MAX {
-            notes.push(format!(
-                "text is also mixed with numbers or booleans in another {}",
-                text::count(mixed.len() - MIXED_NAMED_MAX, "column")
-            ));
+            notes.push(format!("the same holds for another {}", text::count(mixed.len() - MIXED_NAMED_MAX, "column")));
         }
         notes
     }
@@ -227,17 +255,17 @@ impl CsvRows {
 
 impl ColumnTypes {
     fn add(&mut self, cell: &Cell<'_>, line: u64) {
-        match cell {
-            Cell::Null => {}
-            Cell::Bool(_) | Cell::Number(_) => self.typed += 1,
-            Cell::Text(_) if self.as_text => {}
-            Cell::Text(_) => {
-                if self.text == 0 {
-                    self.first_text = line;
-                }
-                self.text += 1;
-            }
-        }
+        let kind = match cell {
+            Cell::Null => return,
+            Cell::Text(_) => 0,
+            Cell::Number(_) => 1,
+            Cell::Bool(_) => 2,
+        };
+        self.first_lines[kind].get_or_insert(line);
+    }
+
+    fn is_mixed(&self) -> bool {
+        self.first_lines.iter().flatten().count() > 1
     }
 }
 

@@ -12,6 +12,7 @@ use trivet_client::Client;
 use trivet_link::{Connections, Runner};
 
 use crate::common::exit::{Ended, Exit, Stop, abort_on_panic};
+use crate::common::files;
 use crate::common::global::Global;
 use crate::common::output::ErrorWriter;
 use crate::common::signals::Signals;
@@ -52,6 +53,7 @@ fn parse_name(name: &str) -> Result<String, String> {
 /// Runs `link run`.
 pub async fn run(args: Args, global: &Global) -> Ended {
     abort_on_panic();
+    files::create_private_from_now_on();
     // The logs of other crates can contain URLs.
     let log = tracing_subscriber::fmt().with_env_filter("trivet_link=info").with_ansi(false).with_target(false);
     let _ = log.with_writer(|| ErrorWriter).try_init();

@@ -7,8 +7,9 @@ use trivet_base::types::{ConnectionKind, LinkAction, LinkCause, LinkReport, Link
 
 use super::watch::{LinkWatch, delivered, refuse_dead_letters, refuse_stop};
 use super::{find, show};
-use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
+use crate::common::losses;
 use crate::common::wait::{WaitArgs, describe_wait};
 
 /// How long `link create` waits for the start of a link.
@@ -62,11 +63,7 @@ pub async fn bad(Bad { name, dismiss }: Bad, global: &Global) -> Ended {
 
 /// Runs `link drop`.
 pub async fn drop(Drop { name, yes }: Drop, global: &Global) -> Ended {
-    if !yes {
-        return Err(Stop::usage(format!(
-            "the link {name} loses its position and its dead letters; add --yes to confirm"
-        )));
-    }
+    losses::confirm([format!("the link {name} loses its position and its dead letters")], yes)?;
 
     let client = global.connect().await?;
     // An operator must be able to drop a link whose status is unavailable.

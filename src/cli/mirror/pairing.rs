@@ -9,6 +9,7 @@ use super::show;
 use super::watch::{MirrorWatch, has_stopped, later_cut, peer_has_left, refusal};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
+use crate::common::losses;
 use crate::common::time;
 use crate::common::wait::{WaitArgs, describe_wait};
 
@@ -140,11 +141,8 @@ pub async fn drop(Drop { discard, force, yes }: Drop, global: &Global) -> Ended 
         ));
     }
 
-    if !yes {
-        let effect =
-            if discard { "all mirrored tables of this cluster are deleted" } else { "no more writes are copied" };
-        return Err(Stop::usage(format!("{effect}, and a new mirror must start empty; add --yes to confirm")));
-    }
+    let effect = if discard { "all mirrored tables of this cluster are deleted" } else { "no more writes are copied" };
+    losses::confirm([format!("{effect}, and a new mirror must start empty")], yes)?;
     if discard && !force {
         require_other_copy(&watch).await?;
     }

@@ -15,6 +15,7 @@ use super::takeover::undone;
 use super::watch::{MirrorWatch, POLL_EVERY, refusal, without_peer, wrong_cluster};
 use crate::common::exit::{Ended, Stop};
 use crate::common::global::Global;
+use crate::common::losses;
 use crate::common::text;
 
 /// How long a rejoin waits for the runner's next check of the peer.
@@ -61,14 +62,12 @@ pub async fn fence(Fence { undo, yes }: Fence, global: &Global) -> Ended {
         return Err(wrong_cluster(row, "the old primary"));
     }
 
-    if !yes {
-        let effect = match (undo, row.peer_may_write) {
-            (true, _) => "if the mirror was promoted meanwhile, both clusters will accept writes",
-            (false, true) => "this cluster is the promoted one, not the old primary, and will refuse its clients",
-            (false, false) => "this cluster will refuse all writes, and reads of the present",
-        };
-        return Err(Stop::usage(format!("{effect}; add --yes to confirm")));
-    }
+    let effect = match (undo, row.peer_may_write) {
+        (true, _) => "if the mirror was promoted meanwhile, both clusters will accept writes",
+        (false, true) => "this cluster is the promoted one, not the old primary, and will refuse its clients",
+        (false, false) => "this cluster will refuse all writes, and reads of the present",
+    };
+    losses::confirm([effect], yes)?;
 
     let text = if undo {
         watch.change(MirrorChange::Unfence).await?;

@@ -6,6 +6,7 @@ use trivet_client::orders::EraseParams;
 
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
+use crate::common::losses;
 use crate::common::text;
 
 /// Erases a customer: removes the own fields and notes of their orders, and replaces their user id with a random one.
@@ -28,9 +29,7 @@ pub struct Args {
 
 /// Runs `order erase`.
 pub async fn run(args: Args, global: &Global) -> Ended {
-    if !args.yes && !args.dry_run {
-        return Err(Stop::usage("an erasure is final: list its orders with --dry-run, and confirm it with --yes"));
-    }
+    losses::confirm(["an erasure is final: list its orders with --dry-run"], args.yes || args.dry_run)?;
 
     let mut params = EraseParams::of(&args.user);
     params.dry_run = args.dry_run;

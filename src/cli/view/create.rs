@@ -14,8 +14,9 @@ use super::progress::spinner;
 use super::replacement::assess_replacement;
 use super::serving::ServingView;
 use super::warnings::PrintedWarnings;
-use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
+use crate::common::losses::confirm;
 use crate::common::replicas::hide_expected_shortage;
 use crate::common::wait::{WaitArgs, describe_wait};
 use crate::common::{files, output, time};
@@ -197,8 +198,8 @@ async fn check_replacement(
     if !losses.is_empty() && !is_confirmed && !request.dry_run {
         // A confirmation would not help with a request that the cluster refuses.
         client.admin().create_view(NewView { dry_run: true, ..request.clone() }).await?;
-        return Err(Stop::usage(format!("{}; check the definition, or add --yes to confirm", losses.join("; "))));
     }
+    confirm(&losses, is_confirmed || request.dry_run)?;
     printed.print(&[losses, warnings].concat());
     Ok(())
 }

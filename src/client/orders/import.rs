@@ -211,7 +211,10 @@ fn differences(imported: &Order, existing: &Order) -> Vec<String> {
 
     let changes = existing.changes();
     let later_changes = changes.iter().skip(imported.changes().len());
+    let is_its_status = |status| status == Some(imported.status);
+    let had_status = existing.trace.iter().any(|step| is_its_status(step.from) || is_its_status(Some(step.to)));
     let is_explained = |field: &str| match field {
+        "status" if !had_status => false,
         "status" | "updated_ms" | "trace" if existing.trace.len() > imported.trace.len() => true,
         "amount" | "updated_ms" => existing.refunded() > imported.refunded() && charged(existing) == charged(imported),
         "user_id" => later_changes.clone().any(|change| change.user_id.is_some()),

@@ -232,7 +232,7 @@ async fn a_stale_file_needs_confirmation_and_the_leftovers_of_a_restore_are_igno
     let cluster = Cluster::of(1).await;
     let file = format!("[tables.gifts]\n{}", view("v", "gifts", "a"));
     apply(&cluster, &file, "").ok();
-    run(&cluster, "table rename gifts wares").ok();
+    run(&cluster, "table rename gifts wares --yes").ok();
     assert_ends(&apply(&cluster, &file, ""), 2, "the new, empty table gifts");
     assert_ends(&run(&cluster, "table describe gifts"), 3, "gifts");
 

@@ -80,7 +80,7 @@ fn drift(cluster: &Cluster, model: &mut State, choice: u32, round: u32) {
                 let moved = model.remove(&key(kind, table));
                 model.extend(moved.map(|number| ((kind, format!("old{round}")), number)));
             }
-            format!("table rename {table} old{round}")
+            format!("table rename {table} old{round} --yes")
         }
         (1, Some(table)) => {
             model.remove(&key("row", table));

@@ -47,7 +47,7 @@ async fn a_paused_link_keeps_the_history_of_its_table_for_a_day() {
     cluster.start(1);
     cluster.healthy().await;
     let mut site = Site::on(cluster, 1).await;
-    site.run("table alter t --history 1s").ok();
+    site.run("table alter t --history 1s --yes").ok();
     site.run("table create unlinked --hash --history 1s").ok();
     site.run("put t b 1").ok();
     site.create(&format!("{HOOK}{FILES}")).ok();

@@ -49,9 +49,9 @@ async fn a_mirror_takes_its_tables_from_the_primary_and_keeps_its_own_settings()
         "table drop u --yes",
         "table drop u --dry-run",
         "table truncate u --yes",
-        "table rename u w",
+        "table rename u w --yes",
         "table alter u --history 2h",
-        "table alter u --ttl 2h",
+        "table alter u --ttl 2h --yes",
         "view drop v",
         "restore copy --table u=w",
     ] {

@@ -79,19 +79,31 @@ async fn the_mirror_follows_views_swapped_names_and_a_restore() {
 
     // One round gets all these changes.
     west.stop_runner();
-    run_all(&east, &["table rename t x", "table rename r t", "table rename x r", "table rename v w", "put t b 3"]);
+    run_all(
+        &east,
+        &[
+            "table rename t x --yes",
+            "table rename r t --yes",
+            "table rename x r --yes",
+            "table rename v w --yes",
+            "put t b 3",
+        ],
+    );
     run_all(&east, &["table alter t --ttl never --history 2h", "table create v --hash --shards 1", "put v k 4"]);
     west.start_runner().await;
     become_equal(&east, &west).await;
     assert_eq!((id_of(&west, "r").await, id_of(&west, "t").await, id_of(&west, "w").await), ids, "nothing is copied");
 
     east.write("w.toml", &VIEW.replace("'v'", "'w'").replace("'t'", "'r'").replace("'a'", "'b'"));
-    run_all(&east, &["view create w.toml --replace --wait", "table truncate v --yes", "table rename queue.jobs jobs"]);
+    run_all(
+        &east,
+        &["view create w.toml --replace --wait", "table truncate v --yes", "table rename queue.jobs jobs --yes"],
+    );
     become_equal(&east, &west).await;
     assert!(west.run("scan w --tag y").ok().contains("\"x\""));
 
     let former = id_of(&east, "t").await;
-    run_all(&east, &["view drop w", "table rename v u", "restore place --replace"]);
+    run_all(&east, &["view drop w", "table rename v u --yes", "restore place --replace"]);
     become_equal(&east, &west).await;
     east.run(&format!("table drop t.replaced-{former} --yes")).ok();
     become_equal(&east, &west).await;
@@ -231,7 +243,7 @@ mod long {
         second.args("link run --connections connections.toml --name second --until-stdin-closes".split(' '));
         second.env("TRIVET_ENDPOINTS", west.cluster.endpoints().join(",")).current_dir(west.cluster.root());
         let mut second = second.stdin(Stdio::piped()).stderr(Stdio::null()).spawn().expect("trivet starts");
-        run_all(&east, &["put t k 2", "table rename t u", "table create t --range", "put t k 3"]);
+        run_all(&east, &["put t k 2", "table rename t u --yes", "table create t --range", "put t k 3"]);
         become_equal(&east, &west).await;
         let wanted = content(&east).await;
         west.signal_runner(Signal::CONT);

@@ -161,7 +161,7 @@ async fn restores_and_rollbacks_hold_the_timeouts_of_the_orders_that_they_bring_
             shop.run("order expire --once").ok();
         }
         for table in tables {
-            shop.run(&format!("rollback {table} --all --to {}", before.trim())).ok();
+            shop.run(&format!("rollback {table} --all --to {} --yes", before.trim())).ok();
         }
         assert_held(shop, id, &format!("rolled-back-{number}")).await;
         shop.run("order expire --release").ok();
@@ -178,7 +178,10 @@ async fn an_unpaid_order_gets_a_timeout_if_only_the_orders_or_only_their_queue_g
     shop.run("backup place").ok();
     let before = shop.run("snapshot").ok();
     let going_back = |table: &str| {
-        [format!("restore place --replace --table {table}"), format!("rollback {table} --all --to {}", before.trim())]
+        [
+            format!("restore place --replace --table {table}"),
+            format!("rollback {table} --all --to {} --yes", before.trim()),
+        ]
     };
 
     // A restore replaces the history, so the rollback comes first.

@@ -294,9 +294,9 @@ async fn the_approval_of_a_view_or_link_covers_only_its_present_or_planned_table
     {
         team.approve("bob", &ana.propose(steps).await.expect("proposed").id);
     }
-    team.refuses("ana", "table rename h old", 7, "must run first");
+    team.refuses("ana", "table rename h old --yes", 7, "must run first");
     ana.propose(vec![step("Link/CreateLink", &link)]).await.expect("proposed");
-    for line in ["table create private --range", "table rename h old", "table rename private h"] {
+    for line in ["table create private --range", "table rename h old --yes", "table rename private h --yes"] {
         team.0.admin(line);
     }
     let plans = ana.plans().await.expect("listed").plans;
@@ -318,7 +318,7 @@ async fn users_see_the_values_data_and_rules_that_a_change_removes() {
         .write("rules.toml", "[closed]\nmatch.table = 'h'\nrefuse = true\n[wide]\nmatch.table = 'h*'\nrefuse = true\n");
     team.0.admin("rule apply rules.toml");
     let shown = |line: &str| team.approve("bob", &team.propose("ana", line));
-    let steps = shown("table alter h --history 1m --ttl 5s");
+    let steps = shown("table alter h --history 1m --ttl 5s --yes");
     for text in ["current history: 2h", "current default ttl: none", "older than 1m is deleted", "expire after 5s"] {
         assert!(steps.contains(text), "{steps}");
     }

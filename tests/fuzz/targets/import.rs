@@ -105,7 +105,7 @@ fn check(data: &[u8]) {
     let says_where = |error: String| error.starts_with("line ") && !error.starts_with("line 0");
     assert!(whole.1.is_none_or(|error| error.starts_with("the file is ") || says_where(error)));
     match shape.format {
-        Some(Format::Csv) if is_plain(file) => csv_rows(file, &shape, &whole.0),
+        Some(Format::Csv) if is_plain(file) && !has_totals(file, &shape) => csv_rows(file, &shape, &whole.0),
         Some(Format::Jsonl) if shape.key.is_some() => {
             whole.0.iter().for_each(|row| drop(serde_json::from_slice::<Map<String, Value>>(&row.value)));
         }
@@ -129,6 +129,13 @@ fn read(file: Vec<u8>, step: usize, shape: &Shape) -> (Vec<Row>, Option<String>)
     }
     assert!(rows.next().is_none_or(|row| row.is_err()), "a row follows the end of the file");
     (found, None)
+}
+
+/// Whether the import leaves out a line of totals, so that records and rows do not correspond.
+fn has_totals(file: &[u8], shape: &Shape) -> bool {
+    let Ok(mut rows) = Rows::new(Cursor::new(file.to_vec()), shape.clone()) else { return false };
+    while let Some(Ok(_)) = rows.next() {}
+    rows.lines_of_totals() > 0
 }
 
 /// A reader that returns at most `step` bytes at a time.

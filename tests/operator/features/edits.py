@@ -16,6 +16,7 @@ from features.rows import (
     draw_document,
     draw_key,
     draw_target,
+    is_wide,
     read,
 )
 from features.tables import Table, Version, draw_table, existing, fed_table, unwritable
@@ -146,7 +147,8 @@ class SetDefaultTtl(Step):
         table = existing(day, self.table)
         words = ["table", "alter", self.table, "--ttl", clock.duration(self.ttl_ms) if self.ttl_ms else "never"]
         reasons = must(self.ttl_ms and self.table == fed_table(day), "a link feeds the table", "TABLE_IN_USE")
-        if not day.attempt(words, reasons):
+        expires_sooner = self.ttl_ms and (not table.default_ttl_ms or self.ttl_ms < table.default_ttl_ms)
+        if not day.confirm(words, reasons, loses=expires_sooner):
             return False
         table.default_ttl_ms = self.ttl_ms
         return True
@@ -213,7 +215,9 @@ class RollbackRows(Step):
             return False
         shown = sorted((line["now"] or line["would_become"])["key"] for line in preview.lines())
         expect(shown, keys, "`rollback --dry-run` shows wrong keys")
-        answer = day.attempt(words, unwritable(day, self.table) if keys else [])
+        lost = sum(key in now for key in keys)
+        loses = is_wide(self.prefix, lost, len(now))
+        answer = day.confirm(words, unwritable(day, self.table) if keys else [], loses=loses)
         if not answer:
             return False
         report = answer.json()

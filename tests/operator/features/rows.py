@@ -20,6 +20,7 @@ TIMES = ("2025-12-31T23:30:00Z", "2026-01-01T01:30:00+02:00", "2026-03-01T09:00:
 LARGE_ROWS = 5_000
 LARGE_ROWS_LONG = 40_000
 PADDING_BYTES_LONG = 1_000
+UNCONFIRMED_ROWS_MAX = 100
 
 
 def draw_document(random: Random) -> str:
@@ -53,6 +54,11 @@ def current(day: Day, name: str, key: str) -> Version | None:
         day.shell.wait_for([row.expiry])
         return row if clock.now() < row.expiry.start else None
     return row
+
+
+def is_wide(prefix: str, lost: int, rows: int) -> bool:
+    """Whether a command needs `--yes` to delete or replace `lost` of a table's `rows`."""
+    return lost > UNCONFIRMED_ROWS_MAX or (1 < lost == rows if prefix else lost > 0)
 
 
 def record_deletion(day: Day, name: str, key: str, answer: Answer) -> None:
@@ -116,7 +122,10 @@ class Delete(Step):
         keys = [key for key in KEYS if self.prefix and key.startswith(self.key) and current(day, self.table, key)]
         words = ["del", self.table, self.key, *option("--prefix", self.prefix)]
         writes = keys or not self.prefix
-        answer = day.attempt(words, unwritable(day, self.table) if writes else day.stored[Catalog].unknown(self.table))
+        reasons = unwritable(day, self.table) if writes else day.stored[Catalog].unknown(self.table)
+        # Some of the table's other rows may have expired.
+        loses = keys and is_wide(self.key, len(keys), len(existing(day, self.table).rows()))
+        answer = day.confirm(words, reasons, loses=loses, may_lose=len(keys) > 1)
         if not answer:
             return False
         if self.prefix:
@@ -179,18 +188,19 @@ class Increment(Step):
 
 @dataclass(frozen=True)
 class Import(Step):
-    """Imports documents. Some imports make the table large."""
+    """Imports documents. Some imports make the table large, and some files have two rows with one key."""
 
     table: str
     rows: int = 3
     padding_bytes: int = 0
+    repeats_key: bool = False
     weight = 0.7
 
     @classmethod
     def draw(cls, day: Day, random: Random) -> Step:
         name = draw_target(day, random)
         if random.random() < 0.7:
-            return cls(name, random.randint(3, 40))
+            return cls(name, random.randint(3, 40), repeats_key=random.random() < 0.2)
         return cls(name, LARGE_ROWS_LONG, PADDING_BYTES_LONG) if day.long else cls(name, LARGE_ROWS)
 
     def run(self, day: Day) -> bool:
@@ -198,8 +208,14 @@ class Import(Step):
         form = f'{{"id":"i%d","user":"u%d","shop":1,"amount":7,"at":"{TIMES[2]}","text":"%0{self.padding_bytes + 1}d"}}'
         documents = {f"i{number}": form % (number, number % 50, 0) for number in range(1, self.rows + 1)}
         shown = f"seq {self.rows} | awk '{{ printf {json.dumps(form + chr(10))}, $1, $1 % 50, 0 }}'"
-        file = day.shell.write("rows.jsonl", "\n".join(documents.values()), shown)
-        answer = day.attempt(["import", self.table, file, "--key", "{id}"], unwritable(day, self.table))
+        lines = list(documents.values())
+        repeats_key = self.repeats_key and day.shell.supports("del", "--yes")
+        if repeats_key:
+            lines.append('{"id":"i1"}')
+            shown = f"{{ {shown}; echo '{lines[-1]}'; }}"
+        file = day.shell.write("rows.jsonl", "\n".join(lines), shown)
+        reasons = unwritable(day, self.table) + must(repeats_key, "different rows have one key", 1)
+        answer = day.attempt(["import", self.table, file, "--key", "{id}"], reasons)
         if not answer:
             return False
         table.versions += [Version(key, value, table.new_expiry(answer)) for key, value in documents.items()]

@@ -102,6 +102,9 @@ class Rules(Part):
         with day.shell.quietly():
             self.check(day)
 
+    def protects(self, table: str) -> bool:
+        return any(rule.table == table for rule in self.named.values())
+
     def check(self, day: Day) -> None:
         # Counts need not survive a change or a restart, and both end with this check.
         self.passed.clear()

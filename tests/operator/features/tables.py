@@ -209,7 +209,9 @@ class AlterTable(Step):
 
     def run(self, day: Day) -> bool:
         words = ["table", "alter", self.name, "--history", clock.duration(self.history_ms)]
-        if not day.attempt(words, day.stored[Catalog].unknown(self.name)):
+        old = day.stored[Catalog].all(Table).get(self.name)
+        loses = old is not None and self.history_ms < old.history_ms
+        if not day.confirm(words, day.stored[Catalog].unknown(self.name), loses=loses):
             return False
         table = existing(day, self.name)
         table.history_ms = self.history_ms
@@ -233,7 +235,8 @@ class RenameTable(Step):
     def run(self, day: Day) -> bool:
         catalog = day.stored[Catalog]
         reasons = catalog.unknown(self.name) + catalog.taken(self.new_name) + linked(catalog, self.name)
-        if not day.attempt(["table", "rename", self.name, self.new_name], reasons):
+        loses = catalog.derived_from(self.name) or any(part.protects(self.name) for part in day.parts())
+        if not day.confirm(["table", "rename", self.name, self.new_name], reasons, loses=loses):
             return False
         catalog.entries[self.new_name] = catalog.entries.pop(self.name)
         catalog.check_names(day)

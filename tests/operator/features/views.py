@@ -322,7 +322,9 @@ class RenameView(Step):
         catalog = day.stored[Catalog]
         if existing(day, self.name).following:
             raise Skip
-        if not day.attempt(["table", "rename", self.name, self.new_name], catalog.taken(self.new_name)):
+        words = ["table", "rename", self.name, self.new_name]
+        is_protected = any(part.protects(self.name) for part in day.parts())
+        if not day.confirm(words, catalog.taken(self.new_name), loses=is_protected):
             return False
         catalog.entries[self.new_name] = catalog.entries.pop(self.name)
         return True

@@ -11,6 +11,7 @@ use super::mapping::{Headers, OrderMapping};
 use super::shopify::ShopifyHeader;
 use super::source::OrderSource;
 use crate::common::exit::{Ended, Stop};
+use crate::import::input::Input;
 use crate::import::rows::{Format, LINE_FIELD, OpenedFile, Rows, Shape};
 
 /// The orders of an import, ready to be read.
@@ -24,6 +25,7 @@ pub struct OpenedOrders {
 /// A file whose header was read.
 struct InputFile<'a> {
     path: &'a Path,
+    input: Input,
     file: OpenedFile,
     shape: Shape,
     /// `None` for JSON.
@@ -37,10 +39,10 @@ impl<'a> InputFile<'a> {
         let key = Template::parse(&format!("{{{LINE_FIELD}}}")).map_err(Stop::error)?;
         let shape = Shape { format, key: Some(key), may_be_empty: true, ..shape };
 
-        let readable = if path == Path::new("-") { Path::new("/dev/stdin") } else { path };
-        let opened = OpenedFile::open(readable, &shape, Arc::default());
-        let mut file = opened.map_err(|error| Stop::error(error).about(path.display()))?;
-        Ok(InputFile { path, columns: file.columns(&shape), file, shape })
+        let about = |error: String| Stop::error(error).about(path.display());
+        let input = Input::open(path).map_err(about)?;
+        let mut file = OpenedFile::open(&input, &shape, Arc::default()).map_err(about)?;
+        Ok(InputFile { path, input, columns: file.columns(&shape), file, shape })
     }
 
     /// Whether the header has a column. The fields of a JSON file are unknown, so it may have any.
@@ -54,8 +56,18 @@ impl<'a> InputFile<'a> {
         names.iter().filter(is_own).cloned().collect()
     }
 
-    fn rows(self, shape: Shape) -> Ended<Rows> {
-        self.file.rows(shape).map_err(|error| Stop::error(error).about(self.path.display()))
+    /// Begins to read the rows. A CSV file is first read whole, to give the columns of own fields one type each.
+    fn rows(self, mut shape: Shape, mapping: &OrderMapping) -> Ended<Rows> {
+        let about = |error: String| Stop::error(error).about(self.path.display());
+        if self.columns.is_some() {
+            let file = OpenedFile::open(&self.input, &shape, Arc::default());
+            let mut rows = file.and_then(|file| file.rows(shape.clone())).map_err(about)?;
+            // The next reader stops at the same error, and reports it.
+            while let Some(Ok(_)) = rows.next() {}
+            shape.mixed = rows.mixed_columns();
+            shape.mixed.retain(|column| !mapping.interprets(column));
+        }
+        self.file.rows(shape).map_err(about)
     }
 }
 
@@ -132,15 +144,15 @@ fn begin_reading(
     let Some(items) = items else {
         // A valid order may begin with an own field of this name.
         let shape = shape_of(&orders, None, &all[..], (!mapping.keeps_valid_orders).then_some("orders"));
-        return Ok((orders.rows(shape)?, None));
+        return Ok((orders.rows(shape, mapping)?, None));
     };
 
     let of_orders = shape_of(&orders, Some(&items), &all[..1], Some("orders"));
     let of_items = shape_of(&items, Some(&orders), &all[1..], Some("items"));
     let join = mapping.item["order_id"].column.as_ref().filter(|_| !mapping.item["order_id"].is_mapped);
     let lacks_join = join.is_some_and(|column| !items.may_have(column));
-    let rows = orders.rows(of_orders)?;
-    let items = items.rows(of_items).map_err(|stop| match lacks_join {
+    let rows = orders.rows(of_orders, mapping)?;
+    let items = items.rows(of_items, mapping).map_err(|stop| match lacks_join {
         true => Stop {
             message: format!("{}; --map items.order_id=COLUMN names the order of an item", stop.message),
             ..stop

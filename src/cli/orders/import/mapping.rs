@@ -15,6 +15,8 @@ pub const REFUNDED_FIELD: &str = "trivet_refunded";
 const ORDER_FIELDS: [&str; 9] =
     ["order_id", "business_key", "user_id", "status", "amount", "items", "created_ms", "updated_ms", CURRENCY_FIELD];
 const ITEM_FIELDS: [&str; 3] = ["product_id", "quantity", "price"];
+/// The optional fields that hold amounts.
+const AMOUNT_FIELDS: [&str; 2] = ["total", REFUNDED_FIELD];
 /// The fields that the CSV reader must not turn into numbers. Several of them can share a column.
 const TEXT_FIELDS: [&str; 7] =
     ["order_id", "business_key", "user_id", "status", "created_ms", "updated_ms", "product_id"];
@@ -288,6 +290,17 @@ impl OrderMapping {
         shape.mapped.extend_from_slice(&omitted);
         shape.optional_text.extend(omitted.into_iter().filter(|column| !used.contains(&column)));
         shape
+    }
+
+    /// Whether a standard field or an expression reads the column, and so decides what each of its cells means.
+    pub fn interprets(&self, column: &str) -> bool {
+        let is_standard = |field: &str| {
+            ORDER_FIELDS.contains(&field) || ITEM_FIELDS.contains(&field) || AMOUNT_FIELDS.contains(&field)
+        };
+        self.order.iter().chain(&self.item).any(|(field, origin)| {
+            (is_standard(field) && origin.column.as_deref() == Some(column))
+                || origin.expression.iter().flat_map(|it| &it.columns).any(|read| read == column)
+        })
     }
 
     /// A note if the file seems to name currencies that the totals will not see.

@@ -42,7 +42,6 @@ use crate::common::global::Global;
 use crate::common::limits::DryRun;
 use crate::common::{rights, text};
 use crate::import::options::FileOptions;
-use crate::import::repeats::SeenKeys;
 
 /// Number of groups that are imported at the same time, and that are read ahead.
 const GROUPS_AT_ONCE: usize = 4;
@@ -58,9 +57,10 @@ const SAMPLE_ORDERS: u64 = 3;
 /// price or items.total. In JSON, items is the list of an order's items. All other columns become own fields.
 /// The CSV export of Shopify needs no options; --dry-run prints its mapping.
 ///
-/// Orders that exist stay unchanged, so you can run the command again. An order that is invalid, or whose id or business
-/// key belongs to another order, is rejected whole: the command imports the others and exits with 1. An import takes
-/// no stock.
+/// Orders that exist stay unchanged, so you can run the command again. If the file has other content for one, the command
+/// exits with 1. An order that is invalid, or whose id or business key is taken, is rejected whole: the command imports
+/// the others and exits with 1. It imports nothing if different orders of the file have one id or business key. An import
+/// takes no stock.
 ///
 /// With --replay, the file is that of `trivet mirror rejoin --save`. The command then creates the lost orders with their
 /// stock, debit and jobs, and adds lost payments and other steps to existing orders, each once. It lists what it cannot
@@ -237,19 +237,14 @@ async fn dry_run(args: &Import, global: &Global) -> Ended {
 
     let mut reader = GroupReader::start(source);
     let mut report = ImportReport::new(args.all_errors);
-    // A real import finds repeats in the cluster. A dry run writes nothing, so it must find them itself.
-    let mut ids = SeenKeys::default();
-    let mut business_keys = SeenKeys::default();
     let mut samples = Vec::new();
     let mut items = 0;
 
     while let Some(mut group) = reader.groups.recv().await {
         group.reject_too_large(global).await;
         group.rejections.iter().for_each(|why| report.reject(why));
-        for (line, checked) in group.lines.into_iter().zip(&group.orders) {
+        for checked in &group.orders {
             let order = checked.order();
-            ids.add(order.order_id.as_bytes(), line);
-            business_keys.add(order.business_key.as_bytes(), line);
             items += order.items.len();
             report.write(order);
             if report.written <= SAMPLE_ORDERS {
@@ -260,12 +255,6 @@ async fn dry_run(args: &Import, global: &Global) -> Ended {
     }
 
     report.finish(&reader.notes(&args.file).await?);
-    for (field, keys) in [("order_id", ids), ("business_key", business_keys)] {
-        if let Some(repeats) = keys.repeats().filter(|repeats| repeats.rows > 0) {
-            let orders = text::count(repeats.rows, "order");
-            eprintln!("warning: an import would leave out {orders} with a repeated {field}, first {}", repeats.example);
-        }
-    }
 
     if global.json() {
         let mut summary = json!({"orders": report.written, "items": items, "rejected": report.rejected});

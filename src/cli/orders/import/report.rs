@@ -91,21 +91,22 @@ impl ImportReport {
                 text::count(self.ancient, "order")
             );
         }
-        if self.different > 0 {
-            let orders = text::count(self.different, "existing order");
-            eprintln!(
-                "warning: the file has other content for {orders}, and an import changes none: compare with `trivet order get`, \
-                 or use --replay after a promotion"
-            );
-        }
     }
 
-    /// Fails if an order was rejected.
+    /// Fails unless the cluster has all that the file says.
     pub fn exit(&self) -> Ended {
-        if self.rejected == 0 {
-            return Ok(Exit::Ok);
+        let mut failures = Vec::new();
+        if self.rejected > 0 {
+            let rejected = text::count(self.rejected, "order");
+            failures.push(format!("rejected {rejected}: correct the file or the options, and run the command again"));
         }
-        let rejected = text::count(self.rejected, "order");
-        Err(Stop::error(format!("rejected {rejected}: correct the file or the options, and run the command again")))
+        if self.different > 0 {
+            let orders = text::count(self.different, "existing order");
+            failures.push(format!(
+                "the file has other content for {orders}, and an import changes none: use `trivet order update` or \
+                 `trivet order transition`, or --replay after a promotion"
+            ));
+        }
+        if failures.is_empty() { Ok(Exit::Ok) } else { Err(Stop::error(failures.join("\n"))) }
     }
 }

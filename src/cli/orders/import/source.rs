@@ -1,9 +1,9 @@
 //! Finds the orders of a file, and checks them.
 //!
-//! A file of whole JSON orders is read as a stream. Lines are first sorted by their order id, because the last line of
-//! the file may belong to the first order. The lines of `--items` are sorted with them, which joins the two files.
-//! If `--time-format` could confuse day and month, the orders also wait for the
-//! end of the file, because only a day after the 12th shows that.
+//! Lines are first sorted by their order id, because the last line of the file may belong to the first order. The lines
+//! of `--items` are sorted with them, which joins the two files. All orders then wait for the end of the file: a later
+//! order may have the same id or business key, and only a day after the 12th shows that `--time-format` confuses day
+//! and month.
 
 use bytes::Bytes;
 use trivet_base::runtime::Clock;
@@ -12,6 +12,7 @@ use trivet_client::orders::{CheckedImport, ITEMS_MAX};
 use super::convert::{Converter, ItemPlace};
 use super::record::{FileRecord, Line};
 use crate::common::text;
+use crate::import::repeats::SeenKeys;
 use crate::import::rows::{Format, Row, Rows};
 use crate::import::sorter::{SORT_BYTES_MAX, SortEntry, Sorter, describe_failure};
 
@@ -19,6 +20,8 @@ use crate::import::sorter::{SORT_BYTES_MAX, SortEntry, Sorter, describe_failure}
 const ORDER_BYTES_MAX: usize = 16 << 20;
 /// Maximum length of an order id in a message, in characters.
 const ID_WIDTH: usize = 60;
+/// Marks a held entry as the reason for a rejection. Lines are counted from 1.
+const REJECTED: u64 = 0;
 
 /// A valid order with its first line, or the reason for rejecting an order.
 pub type Candidate = Result<(u64, CheckedImport), String>;
@@ -41,50 +44,60 @@ impl OrderSource {
     }
 
     /// Passes each order to `accept` until that returns false. Returns notes for the user.
-    pub fn read(mut self, accept: impl FnMut(Candidate) -> bool) -> Result<Vec<String>, String> {
-        match self.converter.mapping.times.exchanged_format() {
-            Some(_) => self.read_after_all_times(accept)?,
-            None => self.read_at_once(accept)?,
+    pub fn read(mut self, mut accept: impl FnMut(Candidate) -> bool) -> Result<Vec<String>, String> {
+        for entry in self.read_whole()?.sorted().map_err(describe_failure)? {
+            let SortEntry { line, value, .. } = entry.map_err(describe_failure)?;
+            let candidate = match line {
+                REJECTED => Err(String::from_utf8_lossy(&value).into_owned()),
+                _ => self.check(value.into(), line),
+            };
+            if !accept(candidate) {
+                break;
+            }
         }
+
         let of_items = self.items.iter().flat_map(Rows::notes).map(|note| format!("--items: {note}")).collect();
         Ok([self.notes, self.rows.notes(), of_items, self.converter.into_notes()].concat())
     }
 
-    /// Holds the valid orders back until no time can contradict `--time-format` any more.
-    fn read_after_all_times(&mut self, mut accept: impl FnMut(Candidate) -> bool) -> Result<(), String> {
+    /// Holds all orders and rejections back, by their position. Fails if the file as a whole is ambiguous.
+    fn read_whole(&mut self) -> Result<Sorter, String> {
         let mut held = Sorter::new(SORT_BYTES_MAX);
+        let mut ids = SeenKeys::default();
+        let mut business_keys = SeenKeys::default();
         let mut position = 0_u64;
-        let mut goes_on = Ok(true);
-        self.read_at_once(|candidate| {
-            position += 1;
-            goes_on = match candidate {
-                Ok((line, order)) => {
-                    let entry =
-                        SortEntry { key: position.to_be_bytes()[..].into(), line, value: order.document()[..].into() };
-                    held.add(entry).map(|()| true)
+        let mut hold = |candidate: Candidate| {
+            let (line, value) = match candidate {
+                Ok((line, checked)) => {
+                    ids.add(checked.order().order_id.as_bytes(), line, checked.document())?;
+                    business_keys.add(checked.order().business_key.as_bytes(), line, checked.document())?;
+                    (line, checked.document()[..].into())
                 }
-                rejected => Ok(accept(rejected)),
+                Err(why) => (REJECTED, why.as_bytes().into()),
             };
-            matches!(goes_on, Ok(true))
-        })?;
-        if !goes_on.map_err(describe_failure)? {
-            return Ok(());
-        }
+            position += 1;
+            held.add(SortEntry { key: position.to_be_bytes().into(), line, value }).map_err(describe_failure)
+        };
+        self.read_at_once(&mut hold)?;
 
         self.converter.check_time_format()?;
-        for entry in held.sorted().map_err(describe_failure)? {
-            let entry = entry.map_err(describe_failure)?;
-            if !accept(self.check(entry.value.into(), entry.line)) {
-                break;
+        for (field, keys) in [("order_id", ids), ("business_key", business_keys)] {
+            let repeats = keys.repeats()?;
+            if repeats.differing > 0 {
+                return Err(format!(
+                    "{} would be lost, because different orders have one {field}, first {}; remove or correct them",
+                    text::count(repeats.differing, "order"),
+                    repeats.example
+                ));
             }
         }
-        Ok(())
+        Ok(held)
     }
 
-    fn read_at_once(&mut self, mut accept: impl FnMut(Candidate) -> bool) -> Result<(), String> {
+    fn read_at_once(&mut self, mut accept: impl FnMut(Candidate) -> Result<(), String>) -> Result<(), String> {
         if self.items.is_some() {
             let lines = self.sort(None)?;
-            return self.read_sorted(lines, ItemPlace::OtherFile, accept).map_err(describe_failure);
+            return self.read_sorted(lines, ItemPlace::OtherFile, accept);
         }
 
         let is_csv = self.rows.format() == Format::Csv;
@@ -99,16 +112,13 @@ impl OrderSource {
             if is_csv || are_items {
                 let lines = self.sort(Some(first_error.map_or(row, Err)))?;
                 let place = if are_items { ItemPlace::Lines } else { ItemPlace::List };
-                self.read_sorted(lines, place, accept).map_err(describe_failure)?;
-                break;
+                return self.read_sorted(lines, place, accept);
             }
 
             let candidate = row.and_then(|row| self.convert_document(row));
             has_orders |= candidate.is_ok();
             first_error = first_error.or_else(|| candidate.as_ref().err().cloned());
-            if !accept(candidate) {
-                break;
-            }
+            accept(candidate)?;
         }
         Ok(())
     }
@@ -175,9 +185,9 @@ impl OrderSource {
         &self,
         lines: Sorter,
         place: ItemPlace,
-        mut accept: impl FnMut(Candidate) -> bool,
-    ) -> std::io::Result<()> {
-        let mut sorted = lines.sorted()?;
+        mut accept: impl FnMut(Candidate) -> Result<(), String>,
+    ) -> Result<(), String> {
+        let mut sorted = lines.sorted().map_err(describe_failure)?.map(|entry| entry.map_err(describe_failure));
         let mut next = sorted.next().transpose()?;
         while let Some((id, line)) = next.as_ref().map(|first| (first.key.clone(), Line(first.line))) {
             let mut kept = Vec::new();
@@ -205,9 +215,7 @@ impl OrderSource {
             } else {
                 self.convert_lines(&kept, place)
             };
-            if !accept(candidate.map_err(|why| about_order(&why, &id))) {
-                break;
-            }
+            accept(candidate.map_err(|why| about_order(&why, &id)))?;
         }
         Ok(())
     }

@@ -54,6 +54,25 @@ fn a_valid_order_is_imported_byte_for_byte() {
 }
 
 #[test]
+fn different_orders_with_one_id_or_business_key_refuse_the_file() {
+    let order = |id: &str, key: &str, status: &str| {
+        let rest = r#""user_id":"u","amount":1,"items":[],"created_ms":1700000000000"#;
+        format!(r#"{{"order_id":"{id}","business_key":"{key}","status":"{status}",{rest}}}"#) + "\n"
+    };
+    let first = order("a", "k", "paid");
+    assert_eq!(read(&first.repeat(2), "").map(|orders| orders.len()), Ok(2));
+    gives(&(first.clone() + &order("a", "k", "refunded")), "", "one order_id, first 'a' on lines 1 and 2");
+    gives(&(first + &order("b", "k", "paid")), "", "one business_key, first 'k' on lines 1 and 2");
+}
+
+#[test]
+fn an_own_field_from_a_csv_column_has_one_type_and_totals_are_no_order() {
+    let file = "order_id,product_id,quantity,price,zip\n1,tea,1,2.50,01067\n2,cup,1,3,80331\nTotal,,2,5.50,\n";
+    let orders = read(file, "--default user_id=u,status=paid,created_ms=1700000000000").expect("a valid file");
+    assert!(matches!(&orders[..], [Ok(_), Ok(second)] if second.contains(r#""zip":"80331""#)), "{orders:?}");
+}
+
+#[test]
 fn an_order_import_converts_other_types_or_names_the_field() {
     for (right, other, expected) in [
         ("1700000001000", "1700000001", ORDER),
@@ -114,7 +133,9 @@ fn an_order_import_guesses_no_zone_and_no_order_of_day_and_month() {
 #[test]
 fn no_order_is_imported_if_a_time_contradicts_the_order_of_day_and_month() {
     let lines = format!("{HEADER}\n1,u,paid,1/6/2003,p,1,1\n2,u,paid,1/29/2003,p,1,1\n");
-    let documents = [r#""1/6/2003""#, r#""1/29/2003""#].map(|day| ORDER.replace("1700000001000", day)).join("\n");
+    let dated = ORDER.replace("1700000001000", r#""1/6/2003""#);
+    let other = dated.replace("1/6", "1/29").replace(r#""a","business_key":"c""#, r#""b","business_key":"d""#);
+    let documents = format!("{dated}\n{other}");
     for file in [lines, documents] {
         gives(&file, "--time-zone UTC --time-format %d/%m/%Y", "'%m/%d/%Y', or correct it\nnothing was imported");
 

@@ -46,7 +46,7 @@ pub struct TimeOptions {
 
 impl TimeOptions {
     /// `--time-format` with day and month exchanged, if it has both as numbers.
-    pub fn exchanged_format(&self) -> Option<String> {
+    fn exchanged_format(&self) -> Option<String> {
         let format = self.time_format.as_ref()?.replace("%D", "%m/%d/%y").replace("%-", "%").replace("%e", "%d");
         let parts: Vec<String> = format.split("%d").map(|part| part.replace("%m", "%d")).collect();
         (parts.len() > 1 && format.contains("%m")).then(|| parts.join("%m"))

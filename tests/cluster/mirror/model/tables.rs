@@ -63,11 +63,11 @@ impl Run {
     pub(super) async fn alter(&mut self) {
         let name = self.any_table().await;
         self.state.table(&name).history_seconds += 3600;
-        self.command(&format!("table alter {name} --history {}s", self.state.tables[&name].history_seconds));
+        self.command(&format!("table alter {name} --history {}s --yes", self.state.tables[&name].history_seconds));
     }
 
     fn rename_table(&mut self, from: &str, to: &str) {
-        self.command(&format!("table rename {from} {to}"));
+        self.command(&format!("table rename {from} {to} --yes"));
         let table = self.state.tables.remove(from).expect("a table of the model");
         self.state.tables.insert(to.to_owned(), table);
     }
