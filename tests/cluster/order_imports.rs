@@ -77,13 +77,15 @@ async fn an_order_import_stores_whole_orders_once_and_reports_other_content() {
     run("order update r --field tracking=B").ok();
     assert_eq!(import(refunded, "-o json").json()["different"], 0);
 
-    let dated = r#"{"order_id":"a","user_id":42,"status":"paid","amount":"9.90","items":[],"created_ms":20231114}"#;
+    let dated = r#"{"order_id":"a","user_id":42,"status":"paid","amount":"9.90","items":[],"created_ms":1}"#;
     let before = stored();
     let twice = import(&format!("{dated}\n{}", dated.replace("paid", "refunded")), "");
     assert!(twice.code == 1 && twice.err.contains("different orders have one order_id"), "{twice:?}");
     assert_eq!(stored(), before);
-    let dated = import(dated, "");
-    assert!(dated.code == 0 && dated.err.contains("before 1980 in 1 order"), "{dated:?}");
+    let as_day = import(&dated.replace(":1}", ":20231114}"), "");
+    assert!(as_day.code == 1 && as_day.err.contains("is before 1980"), "{as_day:?}");
+    assert_eq!(stored(), before);
+    import(dated, "").ok();
 }
 
 #[tokio::test(flavor = "multi_thread")]

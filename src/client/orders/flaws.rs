@@ -14,6 +14,8 @@ use super::state::Status;
 
 /// The years 1980 to 2100, in milliseconds since 1970. A time in any other common unit lies outside.
 pub const PLAUSIBLE_TIMES_MS: Range<u64> = 315_532_800_000..4_102_444_800_000;
+/// A smaller number, such as 1, stands for an unknown time. It is no plausible time in any unit.
+const PLACEHOLDERS_END: u64 = 10_000;
 
 /// Checks the JSON of a field. The error says how to write it.
 type FieldCheck = fn(&str) -> Result<(), String>;
@@ -58,6 +60,8 @@ pub(super) fn check_units(order: &Order) -> Result<(), String> {
     for (field, time) in own.into_iter().chain(of_steps) {
         let why = if PLAUSIBLE_TIMES_MS.contains(&time.saturating_mul(1_000)) {
             "is in 1970 and looks like seconds"
+        } else if (PLACEHOLDERS_END..PLAUSIBLE_TIMES_MS.start).contains(&time) {
+            "is before 1980 and may be a date such as 20261231, or the day number of a spreadsheet"
         } else if time >= PLAUSIBLE_TIMES_MS.end {
             "is far in the future and may be microseconds or nanoseconds"
         } else {

@@ -246,7 +246,7 @@ async fn dry_run(args: &Import, global: &Global) -> Ended {
         for checked in &group.orders {
             let order = checked.order();
             items += order.items.len();
-            report.write(order);
+            report.written += 1;
             if report.written <= SAMPLE_ORDERS {
                 samples.push(checked.document().clone());
             }

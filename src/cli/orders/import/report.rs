@@ -3,7 +3,7 @@
 use std::io::IsTerminal;
 
 use indicatif::ProgressBar;
-use trivet_client::orders::{ImportOutcome, Imported, Order, PLAUSIBLE_TIMES_MS};
+use trivet_client::orders::{ImportOutcome, Imported, Order};
 
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::text;
@@ -21,8 +21,6 @@ pub struct ImportReport {
     pub different: u64,
     /// Orders that are invalid, or whose id or business key is taken.
     pub rejected: u64,
-    /// Written orders with a time before 1980.
-    ancient: u64,
     shown_max: u64,
     progress: ProgressBar,
 }
@@ -32,13 +30,13 @@ impl ImportReport {
     pub fn new(shows_all: bool) -> ImportReport {
         let progress = if std::io::stderr().is_terminal() { ProgressBar::new_spinner() } else { ProgressBar::hidden() };
         let shown_max = if shows_all { u64::MAX } else { SHOWN_MAX };
-        ImportReport { written: 0, present: 0, different: 0, rejected: 0, ancient: 0, shown_max, progress }
+        ImportReport { written: 0, present: 0, different: 0, rejected: 0, shown_max, progress }
     }
 
     /// Counts an order that was sent to the cluster.
     pub fn add(&mut self, line: u64, order: &Order, outcome: ImportOutcome) {
         match outcome.imported {
-            Imported::Written => self.write(order),
+            Imported::Written => self.written += 1,
             Imported::Present => self.present += 1,
             Imported::Rejected(why) => self.reject(&format!("line {line}: {why}")),
         }
@@ -51,12 +49,6 @@ impl ImportReport {
                 &format!("line {line}: order {} exists, and differs in {fields}", order.order_id),
             );
         }
-    }
-
-    /// Counts a written order. A placeholder is a valid time, but a date such as 20261231 looks the same.
-    pub fn write(&mut self, order: &Order) {
-        self.written += 1;
-        self.ancient += u64::from(order.created_ms.min(order.updated_ms) < PLAUSIBLE_TIMES_MS.start);
     }
 
     /// Counts a rejected order.
@@ -83,14 +75,6 @@ impl ImportReport {
             eprintln!("note: only the first {SHOWN_MAX} orders are shown; --all-errors shows all");
         }
         notes.iter().for_each(|note| eprintln!("note: {note}"));
-
-        if self.ancient > 0 {
-            eprintln!(
-                "warning: created_ms or updated_ms lies before 1980 in {}: check that they are milliseconds since 1970 \
-                 before you run `trivet order archive`",
-                text::count(self.ancient, "order")
-            );
-        }
     }
 
     /// Fails unless the cluster has all that the file says.
