@@ -139,6 +139,8 @@ def test_bad_options_fail_at_once(monkeypatch):
         with pytest.raises(ValueError) as raised:
             trivet.connect("[::1]:1, localhost:1", **options)
         assert "secret" not in str(raised.value)
+    with pytest.raises(ValueError, match="server_name needs TLS"):
+        trivet.connect("localhost:1", server_name="db.example")
 
 
 def test_the_synchronous_client_refuses_coroutines(admin):

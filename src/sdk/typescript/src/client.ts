@@ -44,13 +44,13 @@ export class Client extends Schema {
 
   /** Returns the handle of a table or view, without a call. `T` is the type of its JSON values. */
   table<T = unknown>(name: string): Table<T> {
-    if (arguments.length === 2) this.core.warnOnce("table takes no options: pass them to with");
+    if (arguments.length === 2) throw new TypeError("table takes no options: pass them to with");
     return new Table(this.store, name, this.scope);
   }
 
   /** Returns the handle of a queue, without a call. `T` is the type of its JSON bodies. */
   queue<T = unknown>(name: string): Queue<T> {
-    if (arguments.length === 2) this.core.warnOnce("queue takes no options: pass them to its methods");
+    if (arguments.length === 2) throw new TypeError("queue takes no options: pass them to its methods");
     return new Queue(this.core, name, this.scope);
   }
 

@@ -1,6 +1,6 @@
 // No default silently replaces what the caller meant.
 
-import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
+import { deepEqual, equal, match, ok, rejects, throws } from "node:assert/strict";
 import { test } from "node:test";
 
 import { Conflict, NotFound } from "trivet";
@@ -67,18 +67,16 @@ test("bad documents and another definition of a view are reported", async (t) =>
   await rejects(remote.createView(definition, { existOk: true, historyMs: 2 * HOUR_MS }), { message: /historyMs/ });
 });
 
-test("an argument without its effect gives one warning", async (t) => {
-  const { remote, warnings } = warnedClient(t);
-  const rows = remote.table(table.name);
-  await rows.increment("n");
-  equal(warnings.length, 0);
-  for (const by of [undefined, undefined]) await rows.increment("n", by);
-  await rows.get("n", { asOf: await rows.put("n", 1), orValue: 0, orOlderMs: 1 });
-  Reflect.apply(remote.table.bind(remote), undefined, ["t", { maxAgeMs: 1 }]);
-  deepEqual(
-    warnings.map((warning) => warning.split(" ")[0]),
-    ["increment", "orOlderMs", "orValue", "table"],
-  );
+test("an argument without its effect is refused", async () => {
+  await table.increment("n");
+  await rejects(table.increment("n", undefined), /TypeError: increment got undefined/);
+  equal(await table.increment("n"), 2n);
+
+  const asOf = await table.put("n", 1);
+  await rejects(table.get("n", { asOf, orOlderMs: 1 }), /TypeError: orOlderMs has no effect/);
+  await rejects(table.get("n", { asOf, orValue: 0 }), /TypeError: orValue has no effect/);
+  throws(() => Reflect.apply(db.table.bind(db), undefined, ["t", { maxAgeMs: 1 }]), /takes no options/);
+  throws(() => Reflect.apply(db.queue.bind(db), undefined, ["q", { maxAgeMs: 1 }]), /takes no options/);
 });
 
 test("zero and empty bounds select nothing", async () => {

@@ -62,7 +62,7 @@ def connect(
     options.check_row_json(row_json)
     settings = options.settings(endpoints, ca, cert, token, server_name, near_cache_bytes)
     if settings.ca is None and server_name != "node.trivet":
-        LOG.warning("server_name has no effect, and the client connects without TLS: also pass ca")
+        raise ValueError("server_name needs TLS, or the client would connect without it: also pass ca")
     return Client(Cores(settings), origin)
 
 

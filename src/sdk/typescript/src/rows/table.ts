@@ -179,7 +179,7 @@ export class Table<T = unknown> {
 
   /** Adds `by`, or 1, to a decimal integer, and returns the sum. An absent key counts as 0. Throws `OutOfBounds` beyond a bound. */
   async increment(key: Key, by?: number | bigint, options?: WriteOptions & writes.Bounds): Promise<bigint> {
-    const delta = writes.deltaOf(this.store.core, by, arguments.length > 1);
+    const delta = writes.deltaOf(by, arguments.length > 1);
     const response = await this.writeOne(INCREMENT, options, writes.increment(check.key(key), delta, options ?? {}));
     return required(response.integers[0]?.value, "sum");
   }
@@ -290,15 +290,15 @@ export class Table<T = unknown> {
   }
 
   /**
-   * Also warns of a fallback that this call names and cannot use.
+   * Also refuses a fallback that this call names and cannot use.
    * @internal
    */
   private readScope(options: GetOptions<T> | undefined, known: readonly string[]): Scope {
     const scope = narrow(this.scope, options, known);
     if (options?.orOlderMs !== undefined && (scope.level?.asOf ?? scope.level?.atLeast) !== undefined)
-      this.store.core.warnOnce("orOlderMs has no effect with asOf or atLeastVersion: remove one of them");
+      throw new TypeError("orOlderMs has no effect with asOf or atLeastVersion: remove one of them");
     if (options?.orValue !== undefined && scope.level?.asOf !== undefined)
-      this.store.core.warnOnce("orValue has no effect with asOf: remove one of them");
+      throw new TypeError("orValue has no effect with asOf: remove one of them");
     return scope;
   }
 

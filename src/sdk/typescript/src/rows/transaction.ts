@@ -100,7 +100,7 @@ class Run implements Transaction {
       increment: (key, ...rest) => {
         const [by, bounds = {}] = rest;
         check.properties("the bounds", bounds, writes.BOUNDS);
-        push(writes.increment(check.key(key), writes.deltaOf(this.store.core, by, rest.length > 0), bounds));
+        push(writes.increment(check.key(key), writes.deltaOf(by, rest.length > 0), bounds));
       },
       patch: (key, changes, tests?: unknown) => {
         pushIf(tests, writes.patch(check.key(key), changes));

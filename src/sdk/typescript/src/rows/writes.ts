@@ -3,7 +3,6 @@
 import * as check from "../check.js";
 import { failure } from "../errors.js";
 import type { ConditionInit, FieldChangeInit, FieldTestInit, OperationInit } from "../generated/messages.js";
-import type { Core } from "../transport/core.js";
 import type { DecimalLike } from "./decimal.js";
 import { toJson } from "./json.js";
 import type { Spelling } from "./spelling.js";
@@ -154,9 +153,9 @@ export function ttlOf(ttlMs: unknown): number | undefined {
  * The amount of an increment. An `undefined` that was passed is probably a missing field.
  * @internal
  */
-export function deltaOf(core: Core, by: unknown, isPassed: boolean): unknown {
+export function deltaOf(by: unknown, isPassed: boolean): unknown {
   if (by !== undefined) return by;
-  if (isPassed) core.warnOnce("increment got undefined as its amount, and adds 1: pass a number");
+  if (isPassed) throw new TypeError("increment got undefined as its amount: pass a number");
   return 1;
 }
 
