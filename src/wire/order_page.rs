@@ -110,8 +110,6 @@ pub struct EncodedOrderPage {
     pub orders: FieldWriter,
     /// The token for the next page; `None` at the end of the list.
     pub page_token: Option<Bytes>,
-    /// Number of rows skipped because they are not valid orders.
-    pub unreadable: u32,
 }
 
 /// The server's codec of the method `ListUserOrders`.
@@ -146,9 +144,9 @@ impl Encoder for OrderPageCodec {
 
 /// A protobuf message is a sequence of fields, so its three parts can be encoded separately.
 fn encode_page(answer: Answer<EncodedOrderPage>, buffer: &mut impl BufMut) {
-    let EncodedOrderPage { orders, page_token, unreadable } = answer.body;
+    let EncodedOrderPage { orders, page_token } = answer.body;
     let before = ListUserOrdersResponse { header: Some(encode_header(answer.header)), ..Default::default() };
-    let after = ListUserOrdersResponse { page_token, unreadable, ..Default::default() };
+    let after = ListUserOrdersResponse { page_token, ..Default::default() };
 
     before.encode_raw(buffer);
     buffer.put_slice(&orders.0);
@@ -167,8 +165,8 @@ mod tests {
         let header = Some(Header { node: 2, role: Role::Leader.into(), ..Header::default() });
         let page_token = Some(Bytes::from_static(b"next"));
         let mut expected =
-            ListUserOrdersResponse { header, orders: Vec::new(), page_token: page_token.clone(), unreadable: 3 };
-        let mut body = EncodedOrderPage { orders: FieldWriter::default(), page_token, unreadable: 3 };
+            ListUserOrdersResponse { header, orders: Vec::new(), page_token: page_token.clone(), unreadable: 0 };
+        let mut body = EncodedOrderPage { orders: FieldWriter::default(), page_token };
 
         // The lengths cross the limits of varints with one and two bytes.
         for length in (0_u64..140).chain(16_350..16_390) {

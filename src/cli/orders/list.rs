@@ -126,7 +126,6 @@ async fn list_of_user(
     };
 
     let mut shown = 0;
-    let mut unreadable = 0;
     loop {
         params.page_size = page_size(args.limit - shown);
         let answer = orders.list(&params).await?;
@@ -137,7 +136,6 @@ async fn list_of_user(
         }
 
         shown += answer.body.orders.len() as u64;
-        unreadable += answer.body.unreadable;
         params.page_token.clone_from(&answer.body.page_token);
         let Some(token) = &params.page_token else {
             if !global.json() {
@@ -149,14 +147,6 @@ async fn list_of_user(
             say_more(token);
             break;
         }
-    }
-
-    if unreadable > 0 {
-        eprintln!(
-            "skipped {} with missing or invalid fields: `trivet scan {ORDERS_BY_USER} --tag USER` shows the rows; \
-             correct their documents in the table orders",
-            text::count(unreadable, "order")
-        );
     }
     Ok(Exit::Ok)
 }
@@ -179,7 +169,6 @@ async fn list_page(orders: &Orders, page_token: Option<Bytes>, args: &Args, glob
 
         params.page_size = page_size(left);
         let further = orders.page(&params.at(token)).await?.body;
-        page.unreadable += further.unreadable;
         if goes_back {
             page.orders.splice(..0, further.orders);
             page.previous_token = further.previous_token;
@@ -199,9 +188,6 @@ async fn list_page(orders: &Orders, page_token: Option<Bytes>, args: &Args, glob
         eprintln!("go back with --page {}", text::hex(token));
     }
     page.page_token.iter().for_each(say_more);
-    if page.unreadable > 0 {
-        eprintln!("{}", skipped(page.unreadable));
-    }
     Ok(Exit::Ok)
 }
 
@@ -219,7 +205,6 @@ pub async fn export(args: Export, global: &Global) -> Ended {
     let selection = args.filter.selection(args.user, args.with_archived);
 
     let mut token = None;
-    let mut unreadable = 0;
     loop {
         let page = orders.export(&selection, token.as_ref()).await?.body;
         let mut lines = String::new();
@@ -228,20 +213,10 @@ pub async fn export(args: Export, global: &Global) -> Ended {
         }
         output::stream_stored(&lines)?;
 
-        unreadable += page.unreadable;
         token = page.page_token;
         if token.is_none() {
             break;
         }
     }
-
-    if unreadable > 0 {
-        return Err(Stop::error(skipped(unreadable)));
-    }
     Ok(Exit::Ok)
-}
-
-fn skipped(unreadable: u32) -> String {
-    let orders = text::count(unreadable, "order");
-    format!("skipped {orders} with missing or invalid fields: correct their documents in the table orders")
 }

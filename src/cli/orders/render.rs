@@ -489,7 +489,7 @@ mod tests {
         say(&moved_json(&answer(Moved { found: found.clone(), step, repeated: false })).expect("JSON"));
 
         let one = ListedOrder { order: Order { trace: vec![], ..found.order }, version: found.version };
-        let page = answer(Listed { orders: vec![one.clone(), one], page_token: None, unreadable: 0 });
+        let page = answer(Listed { orders: vec![one.clone(), one], page_token: None });
         say(&listed(&page, true));
         say(&listed(&page, false));
         say(&listed_json(&page).expect("JSON"));

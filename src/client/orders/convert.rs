@@ -418,7 +418,7 @@ impl Responds<v1::ListUserOrdersResponse> for Listed {
             header: Some(encode_header(header)),
             orders: body.orders.into_iter().map(listed).collect(),
             page_token: body.page_token,
-            unreadable: body.unreadable,
+            unreadable: 0,
         }
     }
 }

@@ -359,6 +359,13 @@ pub fn encode(row: &impl Serialize) -> Result<Bytes> {
     Ok(text.into())
 }
 
+/// The error of a list or an export that would have to leave out the row with this key.
+pub(super) fn no_order(table: &str, key: &[u8]) -> Error {
+    let key = trivet_base::text::show(key);
+    let text = format!("the row {key} of {table} is not a valid order: correct or delete its document, and read again");
+    Error::new(Reason::PreconditionFailed, text)
+}
+
 /// Decodes a row of `table` from JSON. Users can write to the table, so a row may be anything. The error gives the
 /// position of the problem but none of the content.
 pub fn decode<'a, T: Deserialize<'a>>(table: &str, text: &'a [u8]) -> Result<T> {

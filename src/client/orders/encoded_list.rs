@@ -49,9 +49,8 @@ impl ListPage for EncodedOrderPage {
         Some(status)
     }
 
-    fn finish(&mut self, page_token: Option<Bytes>, unreadable: u32) {
+    fn finish(&mut self, page_token: Option<Bytes>) {
         self.page_token = page_token;
-        self.unreadable = unreadable;
     }
 }
 
@@ -60,7 +59,7 @@ pub(super) fn copy_row(page: &mut FieldWriter, row: &[u8], version: Timestamp, p
     let mut json = CompactJson::new(std::str::from_utf8(row).ok()?);
     let mut status = None;
 
-    // An order in another status is read to its end too, because the page counts all unreadable rows.
+    // An order in another status is read to its end too, because any invalid row fails the page.
     page.nested(ORDERS_FIELD, |listed| {
         status = listed.nested(1, |order| copy_order(&mut json, order));
         listed.fixed64(2, version.0);

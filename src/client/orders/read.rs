@@ -94,8 +94,6 @@ pub struct Listed {
     pub orders: Vec<ListedOrder>,
     /// The token for the next page; `None` at the end of the list.
     pub page_token: Option<Bytes>,
-    /// Number of rows skipped because they are not valid orders.
-    pub unreadable: u32,
 }
 
 /// A form in which a page of a list collects its orders.
@@ -107,7 +105,7 @@ pub(super) trait ListPage {
     fn add_row(&mut self, row: &[u8], version: Timestamp, params: &ListParams) -> Option<Status>;
 
     /// Completes the page after its last row.
-    fn finish(&mut self, page_token: Option<Bytes>, unreadable: u32);
+    fn finish(&mut self, page_token: Option<Bytes>);
 }
 
 impl ListPage for Listed {
@@ -124,9 +122,8 @@ impl ListPage for Listed {
         Some(status)
     }
 
-    fn finish(&mut self, page_token: Option<Bytes>, unreadable: u32) {
+    fn finish(&mut self, page_token: Option<Bytes>) {
         self.page_token = page_token;
-        self.unreadable = unreadable;
     }
 }
 
@@ -230,10 +227,10 @@ impl Orders {
     /// Returns a page of a user's orders, newest first. A page can be short or even empty without being the last one:
     /// only a page without a token is the last.
     ///
-    /// Errors: `INVALID_REQUEST`; `INVALID_CURSOR` if the page token is invalid or belongs to another request; the
-    /// errors of a view that is not as fresh as requested.
+    /// Errors: `INVALID_REQUEST`; `INVALID_CURSOR` if the page token is invalid or belongs to another request;
+    /// `PRECONDITION_FAILED` if a row is not a valid order; the errors of a view that is not as fresh as requested.
     pub async fn list(&self, params: &ListParams) -> Result<Answer<Listed>> {
-        self.fill_page(params, Listed { orders: Vec::new(), page_token: None, unreadable: 0 }).await
+        self.fill_page(params, Listed { orders: Vec::new(), page_token: None }).await
     }
 
     /// Like [`Orders::list`], for any form of page. `listed` must be empty.
@@ -251,7 +248,6 @@ impl Orders {
         let mut first: Option<Header> = None;
         let mut count = 0;
         let mut bytes = 0;
-        let mut unreadable = 0;
         for _ in 0..SCANS_MAX {
             let request = ScanRequest {
                 bounds: params.bounds(),
@@ -276,7 +272,7 @@ impl Orders {
                         bytes += value.len();
                     }
                     Some(_) => {}
-                    None => unreadable += 1,
+                    None => return Err(document::no_order(ORDERS_BY_USER, &row.key)),
                 }
             }
 
@@ -286,7 +282,7 @@ impl Orders {
             }
         }
 
-        listed.finish(cursor.map(|cursor| page_token::encode(&fixed_params, &cursor)), unreadable);
+        listed.finish(cursor.map(|cursor| page_token::encode(&fixed_params, &cursor)));
         let header = first.ok_or_else(|| Error::internal("a list was made without reading a page"))?;
         Ok(Answer { header, body: listed })
     }

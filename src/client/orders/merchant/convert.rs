@@ -68,7 +68,7 @@ impl Responds<v1::ListOrdersResponse> for OrderPage {
             orders: body.orders.into_iter().map(stored_order).collect(),
             page_token: body.page_token,
             previous_token: body.previous_token,
-            unreadable: body.unreadable,
+            unreadable: 0,
         }
     }
 }
@@ -79,7 +79,7 @@ impl Responds<v1::ExportOrdersResponse> for OrderPage {
             header: Some(encode_header(header)),
             orders: body.orders.into_iter().map(stored_order).collect(),
             page_token: body.page_token,
-            unreadable: body.unreadable,
+            unreadable: 0,
         }
     }
 }

@@ -130,7 +130,8 @@ impl Orders {
     /// Returns a page of the selected orders, in no particular order. All pages show the moment of the first call, so the
     /// export must end while the tables keep the history of that moment. Pass each page's token to the next call.
     ///
-    /// Errors: `INVALID_REQUEST`; `INVALID_CURSOR` if the token belongs to another request.
+    /// Errors: `INVALID_REQUEST`; `INVALID_CURSOR` if the token belongs to another request; `PRECONDITION_FAILED` if a
+    /// selected row is not a valid order.
     pub async fn export(&self, selection: &Selection, page_token: Option<&Bytes>) -> Result<Answer<OrderPage>> {
         selection.check()?;
 
@@ -156,10 +157,8 @@ impl Orders {
                     true => archive::read(&value),
                     false => document::decode(ORDERS, &value).map(|order| (order, row.timestamp)),
                 };
-                match read {
-                    Ok((order, version)) => exported.orders.push(Found { order, version, archived }),
-                    Err(_) => exported.unreadable += 1,
-                }
+                let (order, version) = read.map_err(|_| document::no_order(table, &row.key))?;
+                exported.orders.push(Found { order, version, archived });
             }
         }
 

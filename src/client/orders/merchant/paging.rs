@@ -66,8 +66,6 @@ pub struct OrderPage {
     pub page_token: Option<Bytes>,
     /// The token for the page before; `None` at the start, and in an export.
     pub previous_token: Option<Bytes>,
-    /// Number of rows skipped because they are not valid orders.
-    pub unreadable: u32,
 }
 
 /// Where a page begins.
@@ -104,7 +102,7 @@ impl Orders {
     /// each page of all orders scans the table.
     ///
     /// Errors: `INVALID_REQUEST`; `INVALID_CURSOR` if the token belongs to another request; `PRECONDITION_FAILED` if the
-    /// shop has too many orders for a scan.
+    /// shop has too many orders for a scan, or if a selected row is not a valid order.
     pub async fn page(&self, params: &PageParams) -> Result<Answer<OrderPage>> {
         let PageParams { selection, oldest_first, level, .. } = params;
         selection.check()?;
@@ -148,7 +146,6 @@ impl Orders {
             orders,
             page_token: next.map(|start| start.encode(&fixed_params)),
             previous_token: previous.map(|start| start.encode(&fixed_params)),
-            unreadable: nearest.unreadable,
         };
         let header = nearest.header.ok_or_else(|| Error::internal("a page was made without a read"))?;
         Ok(Answer { header, body: page })
@@ -168,7 +165,8 @@ impl Orders {
             let ids = some.iter().map(|position| index::parts_of(position).map_or("", |(_, order_id)| order_id));
             let keys: Vec<Bytes> = ids.map(keys::order).collect();
 
-            for Answer { header, body } in Box::pin(self.table(ORDERS).at(search.level).batch_get(&keys)).await? {
+            let answers = Box::pin(self.table(ORDERS).at(search.level).batch_get(&keys)).await?;
+            for (key, Answer { header, body }) in keys.iter().zip(answers) {
                 if bytes >= LISTED_BYTES_MAX {
                     return Ok(read);
                 }
@@ -182,7 +180,7 @@ impl Orders {
                         orders.push(Found { order, version: row.timestamp, archived: false });
                     }
                     Ok(_) => {}
-                    Err(_) => nearest.unreadable += 1,
+                    Err(_) => return Err(document::no_order(ORDERS, key)),
                 }
             }
         }

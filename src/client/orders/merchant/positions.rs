@@ -11,9 +11,9 @@ use trivet_base::types::{Answer, Error, Header, ReadLevel, Reason, Result, Row, 
 
 use super::index;
 use super::selection::Selection;
-use crate::orders::Orders;
 use crate::orders::read::older;
 use crate::orders::schema::{ORDERS, ORDERS_BY_USER};
+use crate::orders::{Orders, document};
 
 /// Maximum number of pages in one scan. A page examines at least a thousand rows of usual orders, or a whole shard.
 const SCANNED_PAGES_MAX: usize = 256;
@@ -39,8 +39,6 @@ pub(super) struct Nearest {
     positions: BTreeSet<String>,
     /// The header of the oldest answer.
     pub(super) header: Option<Header>,
-    /// Number of rows that have no position.
-    pub(super) unreadable: u32,
 }
 
 /// A row that has a position.
@@ -86,7 +84,6 @@ impl Nearest {
     fn merge(&mut self, other: Nearest, search: &Search<'_>) {
         other.positions.into_iter().for_each(|position| self.add(position, search));
         other.header.into_iter().for_each(|header| self.add_header(header));
-        self.unreadable += other.unreadable;
     }
 
     /// The selection, without the times that can no longer be among the nearest.
@@ -188,10 +185,7 @@ impl Orders {
 
             let mut last_ms = None;
             for row in &page.rows {
-                let Some(position) = PositionedRow::position_in(row) else {
-                    nearest.unreadable += 1;
-                    continue;
-                };
+                let position = PositionedRow::position_in(row).ok_or_else(|| document::no_order(table, &row.key))?;
                 last_ms = index::parts_of(&position).map(|(ms, _)| ms);
                 nearest.add(position, search);
             }

@@ -34,7 +34,7 @@ fn encoded(listed: Listed) -> FieldWriter {
 }
 
 fn assert_same(row: &[u8], version: u64, params: &ListParams) {
-    let mut parsed = Listed { orders: Vec::new(), page_token: None, unreadable: 0 };
+    let mut parsed = Listed { orders: Vec::new(), page_token: None };
     let expected = parsed.add_row(row, Timestamp(version), params);
 
     let mut page = EncodedOrderPage::default();
@@ -106,7 +106,6 @@ async fn written_orders_need_no_parser_and_encoded_pages_equal_parsed_ones() {
         store.direct(|tables| {
             tables.put("orders_by_user", format!("{{42}}:{steps}/compact"), text.clone());
             tables.put("orders_by_user", format!("{{42}}:{steps}/spaced"), format!("{text} "));
-            tables.put("orders_by_user", format!("{{42}}:{steps}/unreadable"), format!("{text}x"));
         });
     }
 
@@ -115,7 +114,7 @@ async fn written_orders_need_no_parser_and_encoded_pages_equal_parsed_ones() {
         loop {
             let parsed = store.orders.list(&params).await.expect("a page").body;
             let page = list_encoded(&store.orders, &params).await.expect("a page").body;
-            assert_eq!((&page.page_token, page.unreadable), (&parsed.page_token, parsed.unreadable));
+            assert_eq!(page.page_token, parsed.page_token);
             assert_eq!(page.orders, encoded(parsed));
 
             params.page_token = page.page_token;

@@ -121,12 +121,12 @@ async fn a_page_token_of_another_request_is_rejected() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn listing_orders_skips_and_counts_invalid_rows() {
+async fn a_list_with_an_invalid_row_fails_and_names_it() {
     let store = Store::start().await;
     fill_view(&store, "42", &[Status::Paid; 2]);
     store.direct(|tables| tables.put("orders_by_user", "{42}:0/broken", "{\"order_id\":"));
-    let page = store.orders.list(&params("42", 10)).await.expect("a page").body;
-    assert_eq!((ids(&page), page.unreadable), (vec!["o-1", "o-0"], 1));
+    let message = refused(store.orders.list(&params("42", 10)).await, Reason::PreconditionFailed);
+    assert!(message.contains("{42}:0/broken"), "{message}");
     refused(store.orders.list(&params("", 1)).await, Reason::InvalidRequest);
 }
 

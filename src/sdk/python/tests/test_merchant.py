@@ -138,7 +138,7 @@ def test_a_long_erasure_continues_to_its_end(admin, name):
     assert (admin.orders.count(user=name), admin.orders.count(user=erasure.new_user)) == (0, ORDERS_OF_A_REGULAR)
 
 
-def test_a_long_count_and_a_long_export_continue_to_their_end(trivet_db, caplog):
+def test_a_long_count_and_a_long_export_continue_to_their_end(trivet_db):
     db = trivet_db.within(TIMEOUT)
     table, order = db.table("orders"), db.orders.create(key="k", user="ana", amount=1)
     # Copies of a row are much faster than real orders.
@@ -149,10 +149,13 @@ def test_a_long_count_and_a_long_export_continue_to_their_end(trivet_db, caplog)
                 batch.put(f"{{copy}}{number}", stored)
     assert db.orders.count() == ORDERS_OF_A_SHOP + 1
 
-    table.patch(order.id, set={"items": "damaged"})
     pages = [len(page.items) for page in db.orders.export().pages()]
-    assert len(pages) > 1 and sum(pages) == ORDERS_OF_A_SHOP
-    assert "not valid orders" in caplog.text
+    assert len(pages) > 1 and sum(pages) == ORDERS_OF_A_SHOP + 1
+
+    table.patch(order.id, set={"items": "damaged"})
+    for read in (lambda: list(db.orders.export()), db.orders.page):
+        with pytest.raises(trivet.Conflict, match=f"{order.id} of orders is not a valid order"):
+            read()
 
 
 def test_a_listed_order_is_changed_by_its_revision(db, name):

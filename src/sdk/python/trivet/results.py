@@ -494,8 +494,6 @@ class OrderPage:
     """The token of the next page. `None` at the end."""
     previous: str | None
     """The token of the page before. `None` at the start."""
-    unreadable: int = 0
-    """The number of rows that the page leaves out, because they are not valid orders."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,6 +1,6 @@
 // Named steps, partial refunds, later fields and credit notes of orders, and the calls that a mock answers.
 
-import { deepEqual, equal, match, rejects } from "node:assert/strict";
+import { deepEqual, equal, rejects } from "node:assert/strict";
 import { test } from "node:test";
 
 import type { sendUnaryData } from "@grpc/grpc-js";
@@ -59,10 +59,11 @@ test("a count and an export follow their tokens through empty parts", async (t) 
     mock.serve("trivet.orders.v1.Orders", method, answer);
   };
   serve("CountOrders", { count: 300_000 });
-  serve("ExportOrders", { orders: [{ order: { orderId: "id" } }], unreadable: 2 });
+  serve("ExportOrders", { orders: [{ order: { orderId: "id" } }] });
+  serve("ListOrders", { unreadable: 2 });
 
-  const { remote, warnings } = warnedClient(t, mock.address);
+  const { remote } = warnedClient(t, mock.address);
   equal(await remote.orders.count(), 300_000);
   equal((await remote.orders.export().toArray())[0]?.id, "id");
-  match(warnings.join(), /^2 rows were skipped/);
+  await rejects(remote.orders.all().toArray(), { message: /2 rows are not valid orders/ });
 });

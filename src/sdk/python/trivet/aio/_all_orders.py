@@ -3,11 +3,10 @@
 from datetime import datetime
 from functools import partial
 
-from trivet._core import decode, inputs, methods, order_inputs
+from trivet._core import decode, failures, inputs, methods, order_inputs
 from trivet._core.inputs import OMITTED, Omitted
 from trivet._core.order_inputs import Statuses
 from trivet._proto import orders
-from trivet.aio._core import LOG
 from trivet.aio._pages import Pages
 from trivet.aio._reading import Reader
 from trivet.results import Erasure, Order, OrderPage
@@ -44,7 +43,7 @@ class AllOrders(Reader):
         )
         following = inputs.cursor_text(answer.page_token) or None
         previous = inputs.cursor_text(answer.previous_token) or None
-        return OrderPage(_orders_of(answer), following, previous, answer.unreadable)
+        return OrderPage(_orders_of(answer), following, previous)
 
     def all(
         self,
@@ -147,5 +146,5 @@ class AllOrders(Reader):
 
 def _orders_of(page: orders.ListOrdersResponse | orders.ExportOrdersResponse) -> list[Order]:
     if page.unreadable:
-        LOG.warning("a page leaves out %d rows that are not valid orders: repair or delete them", page.unreadable)
+        raise failures.error_of("PRECONDITION_FAILED", f"{page.unreadable} rows are not valid orders: correct them")
     return [decode.order(stored.order, stored.version, archived=stored.archived) for stored in page.orders]

@@ -50,6 +50,7 @@ import {
   type OrderPage,
   type OrderPageOptions,
   page,
+  requireValid,
 } from "./selection.js";
 import { setUp, type SetUpOptions, type SetUpStates } from "./set-up.js";
 
@@ -348,10 +349,7 @@ export class Orders {
         { ...request, pageToken, pageSize: pageSize(left, PAGE_MAX) },
         { effect: "read", place: { table: "orders_by_user", slot: slotOfPartition(userId) } },
       );
-      if (listed.unreadable > 0)
-        this.store.core.warn(
-          new Error(`${listed.unreadable} rows of orders_by_user are not valid orders: verify the view`),
-        );
+      requireValid(listed.unreadable);
       return {
         items: listed.orders.map(({ order, version }) => orderOf(required(order, "order"), version, false)),
         cursor: listed.pageToken,

@@ -1,7 +1,7 @@
 // Lists, counts and exports of the orders that a selection names. docs/build/all-orders.md describes them.
 
 import * as check from "../check.js";
-import { required } from "../errors.js";
+import { failure, required } from "../errors.js";
 import {
   type ListOrdersResponse,
   type OrderSelectionInit,
@@ -74,7 +74,7 @@ export async function page(core: Core, outer: Scope, options: OrderPageOptions =
   const token = check.optional(cursorBytes, "token", options.token);
   const response = await list(token, check.optional(check.count, "limit", options.limit, 1, PAGE_MAX));
   return {
-    orders: ordersOf(core, response),
+    orders: ordersOf(response),
     next: response.pageToken?.toString("base64url"),
     previous: response.previousToken?.toString("base64url"),
   };
@@ -85,7 +85,7 @@ export function all(core: Core, outer: Scope, options: AllOrdersOptions = {}): P
   const list = listOf(core, outer, options, PAGE);
   return new Pages(options, async (token, left) => {
     const response = await list(token, pageSize(left, PAGE_MAX));
-    return { items: ordersOf(core, response), cursor: response.pageToken };
+    return { items: ordersOf(response), cursor: response.pageToken };
   });
 }
 
@@ -110,7 +110,7 @@ export function exported(core: Core, outer: Scope, options: ExportOrdersOptions 
 
   return new Pages(options, async (pageToken) => {
     const response = await call(core, scope, OrdersService.ExportOrders, { selection, pageToken }, plan);
-    return { items: ordersOf(core, response), cursor: response.pageToken };
+    return { items: ordersOf(response), cursor: response.pageToken };
   });
 }
 
@@ -158,8 +158,15 @@ function selectionOf(options: CountOrdersOptions): OrderSelectionInit {
   };
 }
 
-function ordersOf(core: Core, { orders, unreadable }: { orders: StoredOrder[]; unreadable: number }): Order[] {
-  if (unreadable > 0)
-    core.warn(new Error(`${unreadable} rows were skipped because they are not valid orders: check the table orders`));
+function ordersOf({ orders, unreadable }: { orders: StoredOrder[]; unreadable: number }): Order[] {
+  requireValid(unreadable);
   return orders.map(({ order, version, archived }) => orderOf(required(order, "order"), version, archived));
+}
+
+/**
+ * Refuses a page from which a node has left out rows.
+ * @internal
+ */
+export function requireValid(unreadable: number): void {
+  if (unreadable > 0) throw failure("PRECONDITION_FAILED", `${unreadable} rows are not valid orders: correct them`);
 }

@@ -5,7 +5,7 @@
 import { attempt, reloadButton } from '../browse/loader.js';
 import { data, levelFor, outdatedNotice, searchForm, submit, textField, viewOf } from '../browse/values.js';
 import { h } from '../dom.js';
-import { count, moment, number } from '../format.js';
+import { moment, number } from '../format.js';
 import { address, badge, card, empty, refusal, sentence, table, title } from '../parts.js';
 import { countButton } from './count.js';
 import { STATUSES, amountOf, isSetUp, notSetUp, orderLink, statusBadge, toProtoStatus, userLink } from './parts.js';
@@ -88,7 +88,6 @@ function list({ search, status, page, matches, source, counter }, change) {
 
   return h('div.listed', {}, card(name, hasAny && countButton(counter, change),
     page.orders.length > 0 ? orderTable(page.orders) : empty(sentence(whyEmpty(search, status, hasAny, matches))),
-    page.unreadable > 0 && h('p.notice.warn', {}, `The page leaves out ${count(page.unreadable, 'row that is no valid order', 'rows that are no valid orders')}.`),
     pager({ search, status }, page),
     !source && hasAny && h('small', {}, sentence('each page and each count scans all orders. With `trivet order setup --index`, they need no scan'))));
 }
