@@ -119,18 +119,10 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let reader = PageReader::new(client.table(&*args.table).at(level)).within(bounds).rows_max(PAGE_ROWS);
     let mut sink = ExportSink::open(&args, &layout)?;
     // Only the rows reveal whether the file needs the column `expires`, so the export may have to start again.
-    let omitted_ttls = loop {
-        match write_rows(&reader, &layout, &mut sink, &bar).await? {
-            Some(omitted_ttls) => break omitted_ttls,
-            None => sink = sink.restart_with_expires(&args, &layout)?,
-        }
-    };
-    bar.finish_and_clear();
-
-    if omitted_ttls > 0 {
-        let rows = text::count(omitted_ttls, "row");
-        eprintln!("note: the time to live of {rows} is not in the output; export with --format jsonl to include it");
+    while !write_rows(&reader, &layout, &mut sink, &bar).await? {
+        sink = sink.restart_with_expires(&args, &layout)?;
     }
+    bar.finish_and_clear();
 
     let rows = sink.rows;
     sink.finish()?;
@@ -144,29 +136,26 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     Ok(Exit::Ok)
 }
 
-/// Writes all remaining rows. Returns the number of rows whose time to live is missing in the output. Returns `None` if
-/// the file must be written again from the beginning, because it needs the column `expires`.
-async fn write_rows(
-    reader: &PageReader,
-    layout: &Layout,
-    sink: &mut ExportSink,
-    bar: &ProgressBar,
-) -> Ended<Option<u64>> {
+/// Writes all remaining rows. Returns false if the file must be written again from the beginning, because it needs the
+/// column `expires`.
+async fn write_rows(reader: &PageReader, layout: &Layout, sink: &mut ExportSink, bar: &ProgressBar) -> Ended<bool> {
     let mut lacks_header = sink.cursor.is_none();
     let mut pages = 0;
-    let mut omitted_ttls = 0;
     loop {
         let (rows, next) = reader.page(sink.cursor.take()).await?;
 
         // Rows with a time to live need the column `expires`. After the header, only a file can start again to get it.
-        let expiring = rows.iter().filter(|row| row.expires_ms.is_some()).count() as u64;
-        if expiring > 0 && !sink.expires && layout.format == ExportFormat::Csv {
-            if layout.fields.is_empty() && lacks_header {
+        let has_whole_rows = layout.format == ExportFormat::Csv && layout.fields.is_empty();
+        if has_whole_rows && !sink.expires && rows.iter().any(|row| row.expires_ms.is_some()) {
+            if lacks_header {
                 sink.expires = true;
-            } else if layout.fields.is_empty() && sink.checkpoint.is_some() {
-                return Ok(None);
+            } else if sink.checkpoint.is_some() {
+                return Ok(false);
             } else {
-                omitted_ttls += expiring;
+                return Err(Stop::error(
+                    "the output is incomplete, because a row has a time to live, and the header has no column for it: \
+                     export to a file, or with --format jsonl",
+                ));
             }
         }
 
@@ -193,7 +182,7 @@ async fn write_rows(
     if lacks_header {
         sink.write(&layout.header(sink.expires)?)?;
     }
-    Ok(Some(omitted_ttls))
+    Ok(true)
 }
 
 /// The format of the output. Checkpoints store its `Debug` text, so its names must not change.
