@@ -159,9 +159,8 @@ async fn hold_timeouts(planned: Rollback, bounds: ScanBounds, args: &Args, clien
 
     match hold.hold_all().await {
         Err(error) if error.reason == Reason::PermissionDenied => {
-            eprintln!(
-                "warning: timeouts of checkouts can cancel the orders whose payments this rollback undoes: {error}"
-            );
+            let loss = format!("timeouts can cancel the orders whose payments this rollback undoes ({error})");
+            losses::confirm([loss], args.yes)?;
         }
         held => held?,
     }

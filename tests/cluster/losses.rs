@@ -48,6 +48,26 @@ async fn a_command_with_a_loss_changes_nothing_until_it_is_confirmed() {
     run("rollback t --all --to 0 --yes").ok();
     let view = "name = 'v'\nkind = 'rekeyed'\n[[sources]]\ntable = 't'\npartition_by = 'user'";
     run(&format!("view create {} --wait", file("view.toml", view))).ok();
+    run(&format!("rule apply {}", file("scans.toml", "[scans]\nmatch = { verb = 'scan' }\nrefuse = true"))).ok();
+    let unchecked = run("view rebuild v");
+    assert!(unchecked.code == 2 && unchecked.err.contains("cannot check whether the view v"), "{unchecked:?}");
+    run("rule drop scans").ok();
     refuses("table rename t old", "ignore any new table t: v");
     run("table rename t old --yes").ok();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_csv_stream_fails_instead_of_dropping_a_time_to_live() {
+    let cluster = Cluster::of(1).await;
+    let [rows, copy] = ["rows.jsonl", "copy.csv"].map(|name| cluster.root().join(name).display().to_string());
+    fs::write(&rows, String::from_iter((0..3_000).map(|id| format!("{{\"id\":{id}}}\n")))).expect("written");
+    cluster.trivet(&["table", "create", "t", "--range"]).ok();
+    cluster.trivet(&["import", "t", &rows, "--key", "{id}"]).ok();
+    cluster.trivet(&["put", "t", "last", "1", "--ttl", "1h"]).ok();
+
+    let streamed = cluster.trivet(&["export", "t", "--format", "csv"]);
+    assert!(streamed.code == 1 && streamed.err.contains("has a time to live"), "{}", streamed.err);
+    cluster.trivet(&["export", "t", &copy]).ok();
+    assert!(fs::read_to_string(&copy).expect("a file").starts_with("key,value,expires\n"));
 }

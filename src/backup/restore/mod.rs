@@ -174,8 +174,7 @@ impl Restore<'_> {
         }
 
         self.check(&mut plan, request).await?;
-        let note = self.timeouts_note(&plan, &state).await?;
-        plan.notes.extend(note);
+        self.plan_timeouts(&mut plan, &state).await?;
         Ok(plan)
     }
 

@@ -38,15 +38,12 @@ fn keeps_timeouts(plan: &RestorePlan<'_>) -> bool {
 }
 
 impl Restore<'_> {
-    /// Says which timeouts will wait, or that the caller may not hold them.
-    pub(super) async fn timeouts_note(
-        &self,
-        plan: &RestorePlan<'_>,
-        state: &StateAtMoment<'_>,
-    ) -> Result<Option<String>> {
+    /// Notes which timeouts will wait. If the caller may not hold them, the restore needs a confirmation.
+    pub(super) async fn plan_timeouts(&self, plan: &mut RestorePlan<'_>, state: &StateAtMoment<'_>) -> Result<()> {
         if !keeps_timeouts(plan) {
             let restores_some = plan.tables.iter().any(|table| table.names.name == TIMEOUTS_TABLE && table.rows > 0);
-            return Ok(restores_some.then(|| HELD.to_owned()));
+            plan.notes.extend(restores_some.then(|| HELD.to_owned()));
+            return Ok(());
         }
 
         let admin = self.client.admin();
@@ -57,18 +54,20 @@ impl Restore<'_> {
             Err(error) => return Err(error.into()),
         };
         if !exists {
-            return Ok(None);
+            return Ok(());
         }
 
         let rights = admin.rights().await?;
         let has = |right| rights.require(Need::Table(right, TIMEOUTS_TABLE, Keys::ALL)).is_ok();
         if has(Right::Read) && has(Right::Write) {
-            return Ok(Some(HELD.to_owned()));
+            plan.notes.push(HELD.to_owned());
+            return Ok(());
         }
-        Ok(Some(format!(
+        plan.gaps.push(format!(
             "timeouts can cancel restored orders that were paid since the backup: to hold them, the restore needs the \
              rights read and write on {TIMEOUTS_TABLE}"
-        )))
+        ));
+        Ok(())
     }
 
     /// Holds the timeouts of the cluster's own queue, if the restore brings older orders and leaves that queue.
@@ -80,7 +79,7 @@ impl Restore<'_> {
         self.meter.set("holding the timeouts of checkouts".to_owned());
         let orders = Orders::new(self.client.clone());
         match Box::pin(TimeoutHold::new(&orders)?.hold_all()).await {
-            // The plan has a note about this.
+            // The user has accepted this gap of the plan.
             Err(error) if error.reason == Reason::PermissionDenied => Ok(()),
             held => Ok(held?),
         }

@@ -31,12 +31,14 @@ pub async fn complete_timed_switches(objects: &mut [CatalogObject], admin: &Admi
     Ok(())
 }
 
-/// The rows with the named steps of orders and the choice of timeouts, in the syntax of the file.
-pub async fn shop_settings(objects: &[CatalogObject], client: &Client) -> Result<String> {
+/// The rows with the named steps of orders and the choice of timeouts, in the syntax of the file. Also returns a sentence
+/// for each row that the caller cannot read.
+pub async fn shop_settings(objects: &[CatalogObject], client: &Client) -> Result<(String, Vec<String>)> {
     let has_table = |name: &str| objects.iter().any(|object| object.kind() == ObjectKind::Table && object.name == name);
     let mut text = String::new();
+    let mut omissions = Vec::new();
     if !has_table(ORDERS) || !has_table(ORDER_KEYS) {
-        return Ok(text);
+        return Ok((text, omissions));
     }
 
     for key in SETTING_KEYS {
@@ -44,7 +46,7 @@ pub async fn shop_settings(objects: &[CatalogObject], client: &Client) -> Result
             Ok(answer) => answer.body,
             Err(error) if error.is_outage() => return Err(error),
             Err(error) => {
-                eprintln!("warning: the row {key} of {ORDERS} is left out: {error}");
+                omissions.push(format!("the row {key} of {ORDERS} is left out ({error})"));
                 continue;
             }
         };
@@ -53,7 +55,7 @@ pub async fn shop_settings(objects: &[CatalogObject], client: &Client) -> Result
             text += &format!("\n[[rows]]\ntable = \"{ORDERS}\"\nkey = \"{key}\"\nvalue = {}\n", value.to_toml());
         }
     }
-    Ok(text)
+    Ok((text, omissions))
 }
 
 /// A file with these objects, except the tables that the cluster, queues and restores create by themselves.

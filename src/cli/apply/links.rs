@@ -17,9 +17,6 @@ use super::link_effects;
 use super::plan::ApplyPlan;
 use crate::common::exit::{Ended, Stop};
 
-/// Up to this number of tables, a link without `include` is altered without a confirmation.
-const UNCONFIRMED_TABLES_MAX: usize = 64;
-
 /// Drops links. This comes early, because an old link can prevent a new link or the time to live of its table.
 pub fn drops(plan: &mut ApplyPlan<'_>) -> Ended<()> {
     let mut dropped = plan.pruned(ObjectKind::Link, &plan.file.links);
@@ -116,12 +113,7 @@ pub fn creations(plan: &mut ApplyPlan<'_>) -> Ended<()> {
 
         link_effects::refuse_shared_tables(plan, place, link)?;
 
-        // Programs apply definitions without `include` unattended, so these get warnings instead of a confirmation.
-        let mut losses = old.map(|old| link_effects::losses(plan, old, link)).unwrap_or_default();
-        let lists_columns = link.tables.values().any(|table| !table.include.is_empty());
-        if !lists_columns && link.tables.len() <= UNCONFIRMED_TABLES_MAX {
-            losses.drain(..).for_each(|loss| plan.warn(place, loss));
-        }
+        let losses = old.map(|old| link_effects::losses(plan, old, link)).unwrap_or_default();
 
         // An altered link stays paused, so the expected definition must say so.
         let mut after = json!(link);

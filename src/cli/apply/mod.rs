@@ -82,7 +82,7 @@ pub struct Args {
     #[arg(long, group = "mode")]
     propose: bool,
     /// Print the objects of the cluster as a file
-    #[arg(long, group = "mode", conflicts_with_all = ["file", "prune", "switches", "yes"])]
+    #[arg(long, group = "mode", conflicts_with_all = ["file", "prune", "switches"])]
     export: bool,
     /// Drop the views, rules, links, roles and settings that the file omits; tables and rows always stay
     #[arg(long)]
@@ -90,7 +90,7 @@ pub struct Args {
     /// Also turn existing rules on or off as the file says, remove shares and ends that it omits, and prune switches that are off
     #[arg(long)]
     switches: bool,
-    /// Confirm the steps that drop an object, empty a view, shorten a history or a time to live, remove voters, or take keys or tables from a link
+    /// Confirm the steps that drop an object, empty a view, shorten a history or a time to live, remove voters, or take keys or tables from a link; with --export, accept a file without what you may not read
     #[arg(long)]
     yes: bool,
     #[command(flatten)]
@@ -113,7 +113,7 @@ struct RunReport<'a> {
 /// Runs `apply`.
 pub async fn run(args: Args, global: &Global) -> Ended {
     let global = &Global { output: if args.json { Output::Json } else { global.output }, ..global.clone() };
-    let Some(path) = &args.file else { return print_export(global).await };
+    let Some(path) = &args.file else { return print_export(args.yes, global).await };
 
     let now_ms = Clock::system().wall_ms();
     let file = ApplyFile::parse(&files::read_text(path, FILE_BYTES_MAX)?, now_ms);
@@ -275,25 +275,23 @@ fn check_access(file: &ApplyFile, list: &ListObjectsResponse) -> Ended<()> {
     Ok(())
 }
 
-/// The warning for a caller that may not see all objects.
+/// Names the kinds of objects that the caller may not see completely.
 fn hidden(list: &ListObjectsResponse) -> Option<String> {
     let kinds: Vec<String> = list.hidden().map(|kind| format!("{}s", kind.noun())).collect();
     (!kinds.is_empty()).then(|| format!("you may not see all {}, so some may be left out", kinds.join(", ")))
 }
 
-async fn print_export(global: &Global) -> Ended {
+async fn print_export(is_confirmed: bool, global: &Global) -> Ended {
     if global.json() {
         return Err(Stop::usage("--export prints only TOML: remove the option for JSON"));
     }
     let client = global.connect().await?;
     let admin = client.admin();
     let mut list = admin.objects().await?;
-    if let Some(warning) = hidden(&list) {
-        eprintln!("warning: {warning}");
-    }
-
     export::complete_timed_switches(&mut list.objects, &admin).await?;
-    let settings = export::shop_settings(&list.objects, &client).await?;
+    let (settings, omissions) = export::shop_settings(&list.objects, &client).await?;
+    losses::confirm(hidden(&list).into_iter().chain(omissions), is_confirmed)?;
+
     say_text!("{}{settings}", export::file(&list.objects, &admin.declared_localities().await?));
     Ok(Exit::Ok)
 }

@@ -26,10 +26,8 @@ pub async fn assess_replacement(client: &Client, old: &ServingView, new: &Defini
     let mut risks = ReplacementRisks::default();
     let unknown = format!("cannot check whether the view {} keeps its rows ({error})", new.name);
     match error.reason {
-        // A rule against scans must not block every change of a view. The cluster refuses an invalid definition.
-        Reason::RefusedByRule | Reason::RateLimited | Reason::PermissionDenied | Reason::InvalidRequest => {
-            risks.warnings.push(unknown);
-        }
+        // The cluster refuses an invalid definition, and says why.
+        Reason::InvalidRequest => risks.warnings.push(unknown),
         _ => risks.losses.push(unknown),
     }
     risks

@@ -31,7 +31,8 @@ async fn roles_follow_the_file_and_a_caller_sees_and_changes_only_its_own_object
     let seen = shop.admin().objects().await.expect("objects").objects;
     assert_eq!(seen.iter().map(|object| &object.name).collect::<Vec<_>>(), ["t"]);
     let as_shop = "--ca ca/ca.crt --token-file app";
-    assert_ends(&cluster.run(&format!("apply --export {as_shop}")), 0, "you may not see all");
+    assert_ends(&cluster.run(&format!("apply --export {as_shop}")), 2, "you may not see all");
+    assert!(cluster.run(&format!("apply --export --yes {as_shop}")).ok().contains("[tables.t]"));
     assert_ends(&apply(&cluster, "[tables.t]\nhistory = '2h'", as_shop), 0, "1 step done");
     assert_ends(&apply(&cluster, "[rules.r]", as_shop), 7, "steps done: 0 of 1");
     assert_ends(&apply(&cluster, &role("'read'"), as_shop), 7, "the right 'users'");

@@ -144,3 +144,20 @@ async fn a_restore_changes_nothing_until_its_one_plan_is_approved() {
     assert_eq!(cluster.run(&format!("--cert tls plan show {id} --output json")).json()["state"], "used");
     assert_ne!(propose(), id);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn older_orders_need_a_confirmation_if_the_caller_cannot_hold_their_timeouts() {
+    let cluster = Secured::of(1);
+    cluster.admin("order setup --checkout");
+    cluster.admin("role create clerk --allow read,write,schema --table order*");
+    cluster.admin("role grant clerk --allow read,write,schema --table user_stats*");
+    cluster.token("clerk", "clerk");
+    cluster.admin("backup place");
+
+    let as_clerk = "--ca ca --token-file clerk";
+    let rollback = format!("{as_clerk} rollback orders --prefix x --to 0");
+    cluster.refuses(&rollback, 2, "timeouts can cancel");
+    cluster.run(&format!("{rollback} --yes")).ok();
+    cluster.refuses(&format!("{as_clerk} restore place --table orders --replace"), 2, "timeouts can cancel");
+}

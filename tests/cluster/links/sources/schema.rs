@@ -87,6 +87,8 @@ async fn tables_join_and_leave_one_stream(engine: Engine) {
 
     // A table that has left misses changes, and gets them when it joins again.
     let id = site.describe("shop")["id"].clone();
+    site.write("less.toml", &format!("[links.shop]\nfrom.connections = ['db']\n{ORDERS}"));
+    site.fails("apply less.toml", 2, "no link feeds items any more");
     schema.define("link alter", ORDERS);
     schema.change("UPDATE orders SET total = 11; DELETE FROM items; INSERT INTO items VALUES (2, 'b')").await;
     assert_eq!((schema.fields("orders", "total"), schema.fields("items", "id")), ("11".into(), "1".into()));
@@ -210,6 +212,8 @@ async fn a_table_that_returns_from_further_ahead_repeats_no_change() {
     site.run("link resume shop").ok();
     schema.change("INSERT INTO items VALUES (1, 'a')").await;
     schema.change("UPDATE items SET note = 'b'").await;
+    site.write("less.toml", &format!("[links.shop]\nfrom.connections = ['db']\n{ORDERS}"));
+    site.fails("apply less.toml", 2, "no link feeds items any more");
     schema.define("link alter", ORDERS);
 
     // The remaining table gets the position that it would have if all its feeds since had failed.
