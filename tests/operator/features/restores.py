@@ -10,7 +10,20 @@ from random import Random
 import clock
 from catalog import Catalog, Entry, listing
 from clock import Window
-from day import Day, Moment, Reason, Skip, State, Step, expect, judge, may, must, option, pick
+from day import (
+    Day,
+    Moment,
+    Reason,
+    Skip,
+    State,
+    Step,
+    expect,
+    judge,
+    may,
+    must,
+    option,
+    pick,
+)
 from shell import Answer, Fault, Interruption
 
 from features.backups import (
