@@ -49,7 +49,7 @@ async fn a_command_with_a_loss_changes_nothing_until_it_is_confirmed() {
     let view = "name = 'v'\nkind = 'rekeyed'\n[[sources]]\ntable = 't'\npartition_by = 'user'";
     run(&format!("view create {} --wait", file("view.toml", view))).ok();
     run(&format!("rule apply {}", file("scans.toml", "[scans]\nmatch = { verb = 'scan' }\nrefuse = true"))).ok();
-    let unchecked = run("view rebuild v");
+    let unchecked = run(&format!("view create {} --replace", file("other.toml", &view.replace("'user'", "'usr'"))));
     assert!(unchecked.code == 2 && unchecked.err.contains("cannot check whether the view v"), "{unchecked:?}");
     run("rule drop scans").ok();
     refuses("table rename t old", "ignore any new table t: v");
