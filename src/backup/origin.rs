@@ -87,7 +87,7 @@ impl<'a> BackupOrigin<'a> {
 
         // A link that ends its copy after the snapshot still leaves the backup incomplete.
         let mut moment = BackupMoment::default();
-        self.find_incomplete(tables, &mut moment).await;
+        self.find_incomplete(tables, &mut moment).await?;
 
         let names: Vec<&str> = tables.iter().map(|details| details.table.name.as_str()).collect();
         self.meter.set("choosing the version of the backup".to_owned());
@@ -145,10 +145,10 @@ impl<'a> BackupOrigin<'a> {
         Ok(views)
     }
 
-    /// Records the tables whose links have not copied all rows.
-    async fn find_incomplete(&self, tables: &[TableDetails], moment: &mut BackupMoment) {
+    /// Fails if a table refuses reads during its first copy. Records the other tables whose links are copying them.
+    async fn find_incomplete(&self, tables: &[TableDetails], moment: &mut BackupMoment) -> Result<()> {
         if self.is_catalog_silent {
-            return;
+            return Ok(());
         }
 
         self.meter.set("reading the states of the links".to_owned());
@@ -161,7 +161,11 @@ impl<'a> BackupOrigin<'a> {
             for fed in tables.iter().filter(|details| link.row.uses(&details.table)) {
                 let name = &fed.table.name;
                 let probed = self.client.table(name.as_str()).within(OPTIONAL_CALL_TIMEOUT).get("any key").await;
-                if !probed.is_ok_and(|answer| answer.header.source_age.is_some()) {
+                let has_age = match probed {
+                    Err(error) if error.reason == Reason::SourceBehind => return Err(error.into()),
+                    probed => probed.is_ok_and(|answer| answer.header.source_age.is_some()),
+                };
+                if !has_age {
                     moment.notes.push(format!(
                         "{name} may lack rows, because its link has not finished copying: run `trivet link wait {}`, \
                          then back up again",
@@ -171,6 +175,7 @@ impl<'a> BackupOrigin<'a> {
                 }
             }
         }
+        Ok(())
     }
 }
 

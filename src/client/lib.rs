@@ -181,7 +181,8 @@ impl Client {
     }
 
     /// Returns a client whose reads and snapshots show the stored rows, also on a mirror or a fenced cluster. It is meant
-    /// for the runner of a mirror: the rows after the cut can contain parts of transactions.
+    /// for runners: the rows after a mirror's cut can contain parts of transactions, and a table lacks rows during the
+    /// first copy of its link.
     pub fn beyond_cut(&self) -> Client {
         Client { core: self.core.clone(), origin: CallOrigin { beyond_cut: true, ..self.origin.clone() } }
     }

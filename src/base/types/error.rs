@@ -131,7 +131,7 @@ reasons! {
     RateLimited = 31, "RATE_LIMITED", BackOff;
     /// A transaction has locked a key and has not ended yet.
     KeyLocked = 32, "KEY_LOCKED", BackOff;
-    /// The source age of the answer is unknown, or greater than the read allows.
+    /// The source age of the answer is unknown, or greater than the read allows, or the first copy of the table has not ended.
     SourceBehind = 33, "SOURCE_BEHIND", Unavailable;
     /// The message is meant for another cluster.
     WrongCluster = 40, "WRONG_CLUSTER", Invalid;

@@ -23,6 +23,8 @@ impl Level {
     pub const CHECKOUT_ERRORS: Level = Level(6);
     /// From this level on, a restore can create a link that is paused from the start.
     pub const RESTORED_LINKS: Level = Level(6);
+    /// From this level on, a table that joins a link answers only after its first copy.
+    pub const FIRST_COPIES: Level = Level(6);
     /// The level of the previous release, and the oldest one at which this build serves.
     pub const PREVIOUS: Level = Level(5);
     /// The newest level that this build knows. New clusters begin with it.

@@ -54,9 +54,9 @@ pub use ids::{ClusterId, Epoch, Incarnation, NodeId, ReplicaId, ShardId, Slot, T
 pub use level::Level;
 pub use limits::{Limits, SHARDS_MAX};
 pub use link::{
-    Cascades, ConnectionKind, ConnectionOffer, Difference, LINKS_TABLE, Link, LinkAction, LinkCause, LinkCopy, LinkId,
-    LinkReport, LinkRequests, LinkRow, LinkSource, LinkState, LinkStatus, LinkTarget, LinkedTable, OnBadRow, PeerOffer,
-    RUNNERS_TAG, RetainedLog, RunnerOffer, SourceTable, TopicFormat, Verification,
+    Cascades, ConnectionKind, ConnectionOffer, Difference, FirstCopy, LINKS_TABLE, Link, LinkAction, LinkCause,
+    LinkCopy, LinkId, LinkReport, LinkRequests, LinkRow, LinkSource, LinkState, LinkStatus, LinkTarget, LinkedTable,
+    OnBadRow, PeerOffer, RUNNERS_TAG, RetainedLog, RunnerOffer, SourceTable, TopicFormat, Verification,
 };
 pub use locality::{DeclaredLocalities, DeclaredLocality};
 pub use lookup::{Lookup, ViewKey, ViewRow};

@@ -1,5 +1,5 @@
-//! Automatic work of the leader of shard 0 on links: releases the history that they have delivered, and deletes the
-//! rows of dropped links.
+//! Automatic work of the leader of shard 0 on links: releases the history that they have delivered, deletes the
+//! rows of dropped links, and ends first copies.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -11,6 +11,7 @@ use trivet_base::catalog::{Directory, RowKey, change};
 use trivet_base::runtime::sleep;
 use trivet_base::types::{Action, LINKS_TABLE, LinkId, Operation, Result, ScanBounds, Timestamp};
 
+use super::first_copies::keep_ending;
 use super::reports::reports;
 use super::table;
 use crate::catalog_writes::writer::{CatalogWriter, STEP_TIMEOUT};
@@ -26,8 +27,8 @@ const SEARCH_WAIT: Duration = Duration::from_secs(3_600);
 
 /// Does the work until the node begins to stop.
 pub async fn run(writer: Arc<CatalogWriter>) {
-    let both = futures::future::join(keep_releasing(&writer), keep_deleting(&writer));
-    writer.node().member().life().run_until_stopping(both.map(drop)).await;
+    let all = futures::future::join3(keep_releasing(&writer), keep_deleting(&writer), keep_ending(&writer));
+    writer.node().member().life().run_until_stopping(all.map(drop)).await;
 }
 
 async fn keep_releasing(writer: &CatalogWriter) {

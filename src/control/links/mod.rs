@@ -2,13 +2,15 @@
 //!
 //! Nodes never call a runner. They write the desired state to the catalog, and runners write to the table
 //! `trivet.links` (`table`): their connections (`offers`), and the status of each link (`reports`, `problems`). `duty`
-//! releases the history and the rows that links no longer need. `views` tells runners what the views use.
+//! releases the history and the rows that links no longer need, and lets tables answer after their `first_copies`.
+//! `views` tells runners what the views use.
 //!
 //! Runners are ordinary clients, so that table may contain anything. It may also be unavailable, so no request for it
 //! runs during a change of the catalog.
 
 mod dry_run;
 pub mod duty;
+mod first_copies;
 mod offers;
 mod problems;
 mod reports;

@@ -2,7 +2,7 @@
 
 use futures::future::BoxFuture;
 use trivet_base::types::{
-    Error, LINKS_TABLE, LinkReport, LinkRow, LinkStatus, Reason, Result, Verification, Versioned,
+    Error, LINKS_TABLE, LinkReport, LinkRow, LinkState, LinkStatus, Reason, Result, Verification, Versioned,
 };
 use trivet_node::Node;
 
@@ -66,6 +66,11 @@ pub(super) fn report(name: &str, row: &LinkRow, stored: Option<Versioned>, now_m
             (LinkStatus { error: Some(error), ..LinkStatus::default() }, row.created_ms)
         }
     };
+
+    // `link wait` must not return before the tables answer.
+    if status.state == LinkState::Following && row.uncopied_tables().next().is_some() {
+        status.state = LinkState::Sweeping;
+    }
 
     // Runners are ordinary clients, so escape and limit every text that they have written.
     status.runner = printable(&status.runner);

@@ -103,6 +103,8 @@ pub async fn run(
     saver: &Saver,
     requests: LinkRequests,
 ) -> Result<Infallible, Failure> {
+    // Only such reads are served during the first copy of a table.
+    let client = &client.beyond_cut();
     loop {
         let (link, logs) = start::start(client, sources, context, saver, requests).await?;
 

@@ -14,6 +14,7 @@ use trivet_base::types::{Answer, ShardDescriptor, TableId, Timestamp, Versioned}
 use trivet_shard::{Served, Shard};
 
 use super::entry_point::Router;
+use super::first_copies;
 use super::names::named_at;
 
 /// The largest value of a cached get. It bounds the memory of gets that are answered together.
@@ -56,7 +57,9 @@ impl Router {
         if table == SYSTEM_TABLE || meant.is_some_and(|meant| meant != entry.descriptor.id) {
             return None;
         }
-        if directory.feeding_mirror(entry.descriptor.id).is_some() {
+        if directory.feeding_mirror(entry.descriptor.id).is_some()
+            || first_copies::refusal(&directory, entry, Timestamp::MAX).is_some()
+        {
             return None;
         }
 

@@ -130,6 +130,9 @@ impl Router {
             if let Some(check) = self.check_copied_history(&entry, request, context) {
                 check.await?;
             }
+            if let Some(check) = self.check_first_copies(&entry, request, context) {
+                check.await?;
+            }
 
             match self.dispatch(&entry, request, context).await {
                 Err(error) if self.may_have_other_tables(request, &error, revision, context) => {}

@@ -44,6 +44,7 @@ mod entry_point;
 mod feeding;
 mod fetch;
 mod filtering;
+mod first_copies;
 mod freshness;
 mod link_cuts;
 mod local_views;

@@ -47,7 +47,7 @@ pub struct Context {
     pub table: Option<TableId>,
     /// How important the call is.
     pub rank: Rank,
-    /// A read gets the stored rows, whatever the role of the cluster.
+    /// A read gets the stored rows, whatever the role of the cluster, and also during a link's first copy.
     pub beyond_cut: bool,
 }
 

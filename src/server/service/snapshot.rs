@@ -68,7 +68,10 @@ impl SnapshotReads for LocalReads<'_> {
         let wrong_type = || Error::internal("the response to a read has the wrong type");
         async move {
             let read = Request::Read(Read { keys: vec![key.clone()], level, any_replica: false });
-            let context = Context { beyond_cut: self.beyond_cut, ..Context::new(until, Rank::TOP) };
+            // One table in its first copy must not prevent a snapshot of the others. Reads at that version fail.
+            let is_uncopied =
+                edge.entry_point().node().is_some_and(|(node, _)| node.router().awaits_first_copy(&table));
+            let context = Context { beyond_cut: self.beyond_cut || is_uncopied, ..Context::new(until, Rank::TOP) };
             if let (ReadLevel::Linearizable, Some((node, _))) = (level, edge.entry_point().node()) {
                 // The read comes first, because it names the cause if the shard is down.
                 edge.answer(&table, &read, context).await?;

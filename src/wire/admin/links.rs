@@ -223,6 +223,7 @@ impl TryFrom<v1::LinkInfo> for LinkReport {
             paused: info.paused,
             requests: info.requests.unwrap_or_default().into(),
             keep_from: Timestamp(info.keep_from),
+            first_copies: Default::default(),
         };
         let status = info.status.unwrap_or_default().try_into()?;
         Ok(LinkReport { name, row, status, status_age_ms: info.status_age_ms })
@@ -255,6 +256,7 @@ mod tests {
             paused: true,
             requests,
             keep_from,
+            first_copies: Default::default(),
         };
         let status = LinkStatus {
             state: LinkState::Following,

@@ -3,20 +3,23 @@
 use serde_json::{Value, json};
 use trivet_base::types::{LINKS_TABLE, LinkId};
 
+use super::first_copies::end_first_copy;
 use super::site::Site;
 use crate::harness::{Cluster, Finished, eventually};
 use crate::load::connect;
 
-/// Creates the link `in` from two PostgreSQL connections that no real runner has.
+/// Creates the link `in` from two PostgreSQL connections that no real runner has, and ends its first copy.
 pub async fn create_source(cluster: &Cluster, trivet: impl Fn(&str) -> Finished) -> LinkId {
     let offer = json!({"kind": "postgres", "tables": ["fed"]});
     cluster.create_hash_table("fed", 1).await;
     trivet(&format!("put trivet.links {{runners}}/test {}", json!({"connections": {"db0": offer, "db1": offer}}))).ok();
     let from = json!({"connections": ["db0", "db1"], "tables": "shop.t{0..3}"});
     let link = serde_json::from_value(json!({"from": from, "to": {"table": "fed", "key": "{id}"}})).expect("a link");
-    let admin = connect(cluster).await.admin();
-    admin.create_link("in", &link).await.expect("created");
-    admin.links().await.expect("links")[0].row.id
+    let client = connect(cluster).await;
+    client.admin().create_link("in", &link).await.expect("created");
+    let id = client.admin().links().await.expect("links")[0].row.id;
+    end_first_copy(&client, "fed", id).await;
+    id
 }
 
 /// A status with every kind of finding.

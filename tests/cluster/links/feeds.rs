@@ -16,6 +16,7 @@ use trivet_client::{Client, Connection};
 use trivet_wire::admin::{NewView, SplitPoint};
 
 use super::commands::create_source;
+use super::first_copies::end_first_copy;
 use crate::harness::{Cluster, HEALTHY_WITHIN, eventually};
 use crate::load::connect;
 use crate::shoppers::await_local_views;
@@ -43,6 +44,13 @@ async fn create_link(client: &Client) -> LinkId {
     eventually("the link is listed", || async { client.admin().links().await }).await[0].row.id
 }
 
+/// The same, and ends the first copy.
+async fn create_copied_link(client: &Client) -> LinkId {
+    let link = create_link(client).await;
+    end_first_copy(client, "t", link).await;
+    link
+}
+
 /// A feed without rows that leads to the position `to`.
 fn feed_of(link: LinkId, token: u64, range: &FedRange, to: &'static str) -> Feed {
     let FedRange { start, end, position } = range.clone();
@@ -59,7 +67,7 @@ async fn a_feed_applies_once_and_its_mark_gives_reads_a_source_age() {
         cluster.create_hash_table(name, 1).await;
     }
     let client = connect(&cluster).await;
-    let link = create_link(&client).await;
+    let link = create_copied_link(&client).await;
     let table = client.table("t").within(HEALTHY_WITHIN);
     let whole = table.claim(link, 1).await.expect("claimed").ranges.remove(0);
     fails(table.put("a", "{}").await, Reason::ReadOnlyTable, "the link in feeds t");
@@ -102,7 +110,7 @@ async fn only_the_newest_runner_writes_to_a_table_until_its_link_is_dropped() {
     cluster.trivet(&["view", "create", &file.to_string_lossy(), "--wait"]).ok();
     let client = connect(&cluster).await;
     let (table, admin) = (client.table("t").within(HEALTHY_WITHIN), client.admin().within(HEALTHY_WITHIN));
-    let link = create_link(&client).await;
+    let link = create_copied_link(&client).await;
 
     let transaction = || Transaction::default().then("other", "k", Action::Delete).then("t", "k", Action::Delete);
     fails(table.put("k", "{}").await, Reason::ReadOnlyTable, "trivet link drop in");
@@ -180,7 +188,7 @@ async fn a_view_with_cuts_stays_at_the_cut_of_its_link() {
         cluster.create_hash_table(name, 1).await;
     }
     let client = connect(&cluster).await;
-    let link = create_link(&client).await;
+    let link = create_copied_link(&client).await;
     let table = client.table("t").within(HEALTHY_WITHIN);
     let range = table.claim(link, 1).await.expect("claimed").ranges.remove(0);
     let feed = async |key: Option<&'static str>, cut| {
@@ -326,7 +334,7 @@ async fn an_owner_rests_while_a_link_feeds_its_table() {
         let row = (name_in(&format!("fed-{count}"), 1, 2).into(), Some(row_of(&user).into()));
         let feed = Feed { rows: vec![row], ..feed_of(link, 1, &range, "") };
         assert!(table.feed(feed).await.expect("answered").applied);
-        assert_eq!(listed(&client, &user).await, Ok(count));
+        assert_eq!(listed(&client.beyond_cut(), &user).await, Ok(count));
     }
     await_local_views(&cluster, "t", &[]).await;
 

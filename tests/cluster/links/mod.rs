@@ -7,6 +7,7 @@ mod declared;
 mod faults;
 mod feeds;
 mod files;
+mod first_copies;
 #[cfg(feature = "kafka")]
 mod kafka;
 mod letters;

@@ -1,12 +1,17 @@
 //! Restores that damage, a rule or a link prevents.
 
-use trivet_base::types::{Class, LINKS_TABLE, Limits, Link, LinkAction, Reason};
+use std::time::Duration;
+
+use trivet_base::runtime::{Attempts, Clock};
+use trivet_base::types::{Class, FedRange, Feed, LINKS_TABLE, Limits, Link, LinkAction, Reason, Timestamp};
 
 use super::super::RestoreRequest;
 use super::super::state::time_of;
 use super::{Setup, tables};
 use crate::error::Cause;
 use crate::manifest::Backup;
+use crate::meter::Meter;
+use crate::take::{BackupOptions, take};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_restore_of_a_damaged_chain_names_the_last_backup_that_can_be_restored() {
@@ -84,7 +89,7 @@ async fn a_restore_replaces_neither_a_linked_table_nor_the_positions_of_links() 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_table_whose_link_has_not_finished_copying_is_named_in_the_backup_and_the_restore() {
+async fn a_first_copy_fails_a_backup_and_a_later_one_is_named_in_the_backup_and_the_restore() {
     let setup = Setup::new(Limits::default()).await;
     setup.create("fed", &[]).await;
     setup.create("plain", &[]).await;
@@ -92,6 +97,27 @@ async fn a_table_whose_link_has_not_finished_copying_is_named_in_the_backup_and_
     setup.create(LINKS_TABLE, &[("{runners}/one", offer)]).await;
     let link = "from = { connections = ['db'], tables = 'shop.t' }\nto = { table = 'fed', key = '{id}' }";
     setup.client.admin().create_link("in", &toml::from_str(link).expect("a link")).await.expect("created");
+
+    let refused = take(&setup.client, &setup.reader.place, &BackupOptions::default(), &Meter::silent()).await;
+    let refusal = refused.err().expect("the table lacks rows").to_string();
+    assert!(refusal.contains("`trivet link wait in`"), "{refusal}");
+
+    // A mark ends the first copy, and a sweep removes the mark.
+    let table = setup.client.table("fed");
+    let link = setup.client.admin().links().await.expect("listed")[0].row.id;
+    let feed = async |mark| {
+        let mut versions = Vec::new();
+        for FedRange { start, end, position } in table.claim(link, 1).await.expect("claimed").ranges {
+            let feed = Feed { link, token: 1, start, end, from: position, to: "fed".into(), mark, ..Feed::default() };
+            versions.push(table.feed(feed).await.expect("fed").version);
+        }
+        versions.into_iter().min()
+    };
+    feed(feed(None).await).await;
+    let clock = Clock::system();
+    let attempts = Attempts::within(&clock, Duration::from_secs(60), Duration::from_millis(20));
+    attempts.poll(|| table.get("any"), Result::is_ok).await.expect("the table answers");
+    feed(Some(Timestamp::ZERO)).await;
 
     assert_eq!(setup.back_up().await.manifest.incomplete, ["fed"]);
     setup.refuses(&tables("fed=copy plain=other"), "copy may lack rows, because its link had not finished").await;

@@ -7,8 +7,8 @@ use super::{Draft, Write};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::RowKey;
 use crate::types::{
-    ConnectionKind, Error, LINKS_TABLE, Link, LinkAction, LinkId, LinkRequests, LinkRow, QUEUE_TABLE_PREFIX, Reason,
-    Result, TableDescriptor, TableId, Timestamp,
+    ConnectionKind, Error, FirstCopy, LINKS_TABLE, Level, Link, LinkAction, LinkId, LinkRequests, LinkRow,
+    QUEUE_TABLE_PREFIX, Reason, Result, TableDescriptor, TableId, Timestamp,
 };
 
 /// Maximum number of links. Every runner reads all their statuses twice a second.
@@ -89,7 +89,35 @@ pub fn create_link(
     id: LinkId,
     now_ms: u64,
 ) -> Result<Option<Write>> {
-    new_row(directory, name, link, Some(kind), id, now_ms)?.map(|row| put_definition(directory, name, &row)).transpose()
+    let Some(mut row) = new_row(directory, name, link, Some(kind), id, now_ms)? else { return Ok(None) };
+    begin_first_copies(directory, &mut row, link.table_names());
+    put_definition(directory, name, &row).map(Some)
+}
+
+/// Notes that these tables join a link. The tables of a mirror get their rows from the primary instead.
+fn begin_first_copies<'a>(directory: &Directory, row: &mut LinkRow, tables: impl Iterator<Item = &'a str>) {
+    if row.link.is_source() && directory.level().level >= Level::FIRST_COPIES && directory.passive_mirror().is_none() {
+        let copy = FirstCopy { began: directory.revision(), ended: None };
+        row.first_copies.extend(tables.map(|table| (table.to_owned(), copy)));
+    }
+}
+
+/// Ends the first copies of these tables, each given with its link and its name. Skips a copy that has begun again.
+/// Returns `None` if nothing changes.
+pub fn end_first_copies(directory: &Directory, ended: &[(LinkId, String, FirstCopy)]) -> Result<Option<Write>> {
+    let mut draft = Draft::new(directory);
+    for (name, old) in directory.links() {
+        let mut row = old.clone();
+        for (_, table, copy) in ended.iter().filter(|(link, ..)| *link == old.id) {
+            if let Some(stored) = row.first_copies.get_mut(table).filter(|stored| stored.began == copy.began) {
+                stored.ended = stored.ended.or(copy.ended);
+            }
+        }
+        if row != *old {
+            draft.put(&RowKey::Link(name.to_owned()), &row);
+        }
+    }
+    draft.finish_if_changed()
 }
 
 /// Like [`create_link`], but the link is paused from the start, so it touches neither its table nor the other system.
@@ -128,6 +156,7 @@ fn new_row(
         paused: false,
         requests: LinkRequests::default(),
         keep_from: Timestamp::from_millis(now_ms),
+        first_copies: BTreeMap::new(),
     }))
 }
 
@@ -150,6 +179,10 @@ pub fn alter_link(directory: &Directory, name: &str, link: &Link) -> Result<Opti
     let mut row = LinkRow { link: link.clone(), table, ..old.clone() };
     row.requests.alterations += 1;
     row.requests.sweeps += u64::from(old.link.sweeps_for(link));
+
+    row.first_copies.retain(|table, _| link.table_names().any(|kept| kept == table));
+    let added = link.table_names().filter(|table| old.link.table_names().all(|known| known != *table));
+    begin_first_copies(directory, &mut row, added);
     put_definition(directory, name, &row).map(Some)
 }
 

@@ -50,8 +50,8 @@ pub use fences::{Fenced, ReleasedName, begin_fence, finish_fence, forget_request
 pub use holds::hold_history;
 pub use levels::{check_level, set_level};
 pub use links::{
-    LINKS_MAX, advance_links, alter_link, change_link, check_link, create_link, dismiss_dead_letters, no_runner,
-    restore_link,
+    LINKS_MAX, advance_links, alter_link, change_link, check_link, create_link, dismiss_dead_letters, end_first_copies,
+    no_runner, restore_link,
 };
 pub use locality::{FAMILY_TABLES_MAX, LocalityChange};
 pub use merges::{abandon_merge, begin_merge, finish_merge};

@@ -21,7 +21,7 @@ pub use cause::LinkCause;
 pub use definition::{Cascades, Link, LinkSource, LinkTarget, LinkedTable, OnBadRow, TopicFormat};
 pub use keys::{LINKS_TABLE, RUNNERS_TAG};
 pub use offer::{ConnectionKind, ConnectionOffer, PeerOffer, RunnerOffer};
-pub use row::{LinkAction, LinkId, LinkRequests, LinkRow};
+pub use row::{FirstCopy, LinkAction, LinkId, LinkRequests, LinkRow};
 pub use status::{LinkCopy, LinkReport, LinkState, LinkStatus, RetainedLog};
 pub use tables::SourceTable;
 pub use verification::{Difference, Verification};

@@ -1,5 +1,6 @@
 //! A link in the catalog: its id, and the requests of operators.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
@@ -67,6 +68,22 @@ pub enum LinkAction {
     Drop,
 }
 
+/// The time in which a link fills a table for the first time, so that the table lacks rows of its source.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FirstCopy {
+    /// The last revision of the catalog before the table joined the link.
+    pub began: Timestamp,
+    /// A version at which the table had all rows. `None` while the copy lasts.
+    pub ended: Option<Timestamp>,
+}
+
+impl FirstCopy {
+    /// Whether the table may lack rows at this version. [`Timestamp::MAX`] stands for the present.
+    pub fn covers(self, version: Timestamp) -> bool {
+        self.began < version && self.ended.is_none_or(|ended| version < ended)
+    }
+}
+
 /// A link in the catalog.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LinkRow {
@@ -87,11 +104,20 @@ pub struct LinkRow {
     pub requests: LinkRequests,
     /// The table keeps its history from this version on. It follows [`super::LinkStatus::keep_from`].
     pub keep_from: Timestamp,
+    /// The first copies of the tables that it feeds, by name. A table without an entry counts as copied. Only nodes
+    /// know this field.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub first_copies: BTreeMap<String, FirstCopy>,
 }
 
 impl LinkRow {
     /// Whether the link sends or feeds this table.
     pub fn uses(&self, table: &TableDescriptor) -> bool {
         self.table == table.id || self.link.tables.contains_key(&table.name)
+    }
+
+    /// The tables whose first copy has not ended.
+    pub fn uncopied_tables(&self) -> impl Iterator<Item = (&str, FirstCopy)> {
+        self.first_copies.iter().filter(|(_, copy)| copy.ended.is_none()).map(|(table, copy)| (table.as_str(), *copy))
     }
 }

@@ -68,7 +68,18 @@ fn an_old_status_adds_to_the_lag_and_means_that_no_runner_works() {
     let table = TableId(1);
     let requests = LinkRequests::default();
     let keep_from = Timestamp::ZERO;
-    let row = LinkRow { id, link: link(), kind: None, table, created_ms: 0, paused: false, requests, keep_from };
+    let first_copies = Default::default();
+    let row = LinkRow {
+        id,
+        link: link(),
+        kind: None,
+        table,
+        created_ms: 0,
+        paused: false,
+        requests,
+        keep_from,
+        first_copies,
+    };
     let status = LinkStatus { state: LinkState::Following, lag_ms: 500, ..LinkStatus::default() };
     let mut report = LinkReport { name: "out".into(), row, status, status_age_ms: 1_500 };
     assert_eq!((report.state(), report.lag()), (LinkState::Following, Duration::from_secs(2)));

@@ -41,7 +41,8 @@ impl Run {
     /// Creates the links, and kills their runner as soon as a row has arrived.
     async fn interrupt_copy(&mut self) {
         let (site, cases) = (&self.shop.site, self.shop.cases(CASE));
-        let table = cases.choose(&mut self.random).expect("a case").table();
+        let Case { client, name, .. } = cases.choose(&mut self.random).expect("a case");
+        let table = client.beyond_cut().table(name.as_str()).within(HEALTHY_WITHIN);
         // The links start together, when the runner continues. `link create` would wait for each start.
         site.signal("first", Signal::STOP);
         for case in &cases {

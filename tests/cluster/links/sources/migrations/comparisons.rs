@@ -93,6 +93,15 @@ impl Case<'_> {
         documents
     }
 
+    /// A table or a view must refuse a read, because a first copy lasts. Returns the documents that it has stored.
+    pub async fn refused_documents(&self, name: &str) -> Vec<Value> {
+        let refusal = scan(&self.table(name)).await.expect_err("the first copy lasts");
+        assert!(refusal.message.contains("has not finished its first copy"), "{refusal}");
+
+        let stored = self.deployment.client.beyond_cut().table(self.named(name).as_str());
+        scan(&stored.within(HEALTHY_WITHIN)).await.expect("scanned")
+    }
+
     /// Waits until a table or a view claims to have all commits so far, and returns the documents of that answer.
     pub async fn fresh_documents(&self, name: &str) -> Vec<Value> {
         let now = Instant::now();

@@ -32,7 +32,7 @@ pub async fn views_show_no_part_of_the_first_copy(case: Case<'_>) {
 
     let created = case.run_with_file(CREATE, &PAGES.replace("@_pages", "@_later"));
     assert_eq!(created.code, 4, "{created:?}");
-    assert_eq!(case.documents("@_pages").await, Vec::<Value>::new());
+    assert_eq!(case.refused_documents("@_pages").await, Vec::<Value>::new());
 
     case.deployment.gate.release("quantity");
     case.assert_equal().await;
@@ -73,8 +73,9 @@ pub async fn a_view_shows_no_part_of_an_added_table(case: Case<'_>) {
     case.deployment.gate.await_query("ribbon").await;
 
     case.sql("INSERT INTO @_gifts VALUES (3, 7)").await;
-    eventually("the table has the new row", async || case.documents("@_gifts").await.pop().ok_or("no row")).await;
-    assert_eq!(case.documents("@_ribbons").await, Vec::<Value>::new());
+    eventually("the table has the new row", async || case.refused_documents("@_gifts").await.pop().ok_or("no row"))
+        .await;
+    assert_eq!(case.refused_documents("@_ribbons").await, Vec::<Value>::new());
 
     case.deployment.gate.release("ribbon");
     assert_eq!(case.fresh_documents("@_ribbons").await.len(), 3);
