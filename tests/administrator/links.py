@@ -35,7 +35,8 @@ class Links:
         # Steps change the excluded columns of the orders.
         for table in shop.tables.values():
             if self.is_one_link and table.name not in ("users", "orders") and shop.random.random() < INCLUDE_SHARE:
-                table.included = {*table.parents, *table.amounts, "id", shop.random.choice(list(table.columns))}
+                table.included = {*table.parents, *table.amounts, *table.primary}
+                table.included.add(shop.random.choice(list(table.columns)))
 
     def tables(self) -> list[Table]:
         """The linked tables."""

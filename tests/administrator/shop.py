@@ -42,14 +42,16 @@ class Table:
     is_linked: bool = True
     # The columns in `keys` that only `Shop.place_basket` writes.
     amounts: tuple[str, ...] = ()
-    # The link's `include`. Empty if the link copies all columns.
+    # The link's `include`. Empty if the link copies the columns that it has found first.
     included: set[str] = field(default_factory=set)
+    # The columns that migrations have added or renamed since the table joined its link.
+    later: set[str] = field(default_factory=set)
 
     def copies(self, column: str) -> bool:
         """Whether the documents have a column."""
         if self.included:
             return column in self.included or column in self.primary
-        return column not in self.excluded
+        return column not in self.excluded and column not in self.later
 
 
 def refers(column: str, parent: str, actions: str = CASCADE) -> str:

@@ -1,5 +1,6 @@
 """The steps of a day. Each is a function that may raise `Skip` before it changes anything."""
 
+import re
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -16,6 +17,9 @@ Step = Callable[[Day], None]
 
 # How long the link sees a replica that lacks changes, or a table that lacks a column.
 LAG_SECONDS = 2
+
+# The names that migrations give to columns.
+NEW_NAME = re.compile(r"\b(?:added|renamed|tripled)\d+b?\b")
 
 # All steps, with their weights.
 STEPS: dict[Step, float] = {}
@@ -107,6 +111,8 @@ def pick_column(day: Day, condition: Callable[[Type], object] = bool) -> tuple[T
 def alter(day: Day, table: Table, clause: str) -> None:
     """Changes a table, or all monthly tables."""
     day.note(f"ALTER TABLE {table.name} {clause}")
+    if table.is_linked:
+        table.later |= set(NEW_NAME.findall(clause))
     day.database.run(*(f"ALTER TABLE {source} {clause}" for source in day.shop.sources(table)))
 
 
@@ -154,6 +160,7 @@ def drop_column(day: Day) -> None:
         raise Skip
     alter(day, table, f"DROP {name}")
     del table.columns[name]
+    table.included.discard(name)
 
 
 def rename(day: Day, table: Table, name: str) -> str:
@@ -161,6 +168,7 @@ def rename(day: Day, table: Table, name: str) -> str:
     new_name = f"renamed{day.shop.number()}"
     alter(day, table, f"RENAME COLUMN {name} TO {new_name}")
     table.columns = {new_name if column == name else column: kind for column, kind in table.columns.items()}
+    table.included.discard(name)
     return new_name
 
 
@@ -347,7 +355,7 @@ def drop_partition(day: Day) -> None:
 def change_links(day: Day) -> None:
     """Gives the links their present definitions."""
     day.resume()
-    command = day.random.choice(("link alter shop.toml", "apply shop.toml --yes"))
+    command = day.random.choice(("link alter shop.toml --yes", "apply shop.toml --yes"))
     day.note(command)
     day.links.write_checked_file()
     day.node.demand(command)
@@ -514,6 +522,7 @@ def alter_link(day: Day) -> None:
     day.resume()
     if day.random.random() < 0.5:
         wishes.is_linked = not wishes.is_linked
+        wishes.later.clear()
     else:
         orders.excluded ^= {"note"}
 

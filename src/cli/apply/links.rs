@@ -16,6 +16,7 @@ use super::file::Name;
 use super::link_effects;
 use super::plan::ApplyPlan;
 use crate::common::exit::{Ended, Stop};
+use crate::link::uncovered_columns;
 
 /// Drops links. This comes early, because an old link can prevent a new link or the time to live of its table.
 pub fn drops(plan: &mut ApplyPlan<'_>) -> Ended<()> {
@@ -113,7 +114,8 @@ pub fn creations(plan: &mut ApplyPlan<'_>) -> Ended<()> {
 
         link_effects::refuse_shared_tables(plan, place, link)?;
 
-        let losses = old.map(|old| link_effects::losses(plan, old, link)).unwrap_or_default();
+        let mut losses = old.map(|old| link_effects::losses(plan, old, link)).unwrap_or_default();
+        losses.extend(old.iter().flat_map(|old| uncovered_columns(old, link)));
 
         // An altered link stays paused, so the expected definition must say so.
         let mut after = json!(link);

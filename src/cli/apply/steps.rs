@@ -73,7 +73,7 @@ pub async fn run(
 
     for step in steps {
         if let Some(Request::CreateLink(link)) = step.request() {
-            check_start(&link.name, global).await?;
+            check_start(&link.name, link.alter, global).await?;
         }
     }
     Ok(())

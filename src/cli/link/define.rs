@@ -13,10 +13,10 @@ use trivet_link::{Connections, Preparation};
 use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{CreateLinkRequest, EarlierChanges, EarlierLink, Step};
 
-use super::derive;
+use super::{derive, uncovered_columns};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{files, rights};
+use crate::common::{files, losses, rights};
 
 /// Maximum size of a file with definitions. A derived file lists the columns of up to 1,000 tables.
 const FILE_BYTES_MAX: usize = 4 << 20;
@@ -66,12 +66,16 @@ pub struct Create {
 
 /// Gives existing links the definitions in a file. Each keeps its position, and copies only what the change requires.
 ///
-/// A link from a database can change its tables, keys and excluded columns. No link can change its connections.
+/// A link from a database can change its tables, keys and columns. No link can change its connections. The command
+/// fails if the link stops at its new definition, as for a column that its table lacks.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet link alter shop.toml")]
 pub struct Alter {
     /// File with the links; '-' reads the standard input
     file: PathBuf,
+    /// Confirm that columns which the link has kept out may reach Trivet
+    #[arg(long)]
+    yes: bool,
 }
 
 /// The content of a file with definitions.
@@ -211,7 +215,7 @@ async fn print_script(
 #[derive(Clone, Copy)]
 enum LinkChange {
     Create,
-    Alter,
+    Alter { may_uncover: bool },
 }
 
 /// Runs `link create`.
@@ -221,13 +225,22 @@ pub async fn create(args: Create, global: &Global) -> Ended {
 
 /// Runs `link alter`.
 pub async fn alter(args: Alter, global: &Global) -> Ended {
-    define(&args.file, LinkChange::Alter, global).await
+    define(&args.file, LinkChange::Alter { may_uncover: args.yes }, global).await
 }
 
 /// Sends the definitions of a file to the cluster, and fails if one of the links cannot start.
 async fn define(file: &Path, change: LinkChange, global: &Global) -> Ended {
     let links = read::<WithTables>(file)?;
     let admin = global.connect().await?.admin();
+    let mut altered = Vec::new();
+    if let LinkChange::Alter { may_uncover } = change {
+        altered = admin.links().await?;
+        altered.retain(|old| links.get(&old.name).is_some_and(|new| *new != old.row.link));
+        losses::confirm(
+            altered.iter().flat_map(|old| uncovered_columns(&old.row.link, &links[&old.name])),
+            may_uncover,
+        )?;
+    }
     if links.len() > 1 {
         rehearse(&links, change, &admin).await?;
     }
@@ -239,7 +252,7 @@ async fn define(file: &Path, change: LinkChange, global: &Global) -> Ended {
                 true => say!("created link {name}"),
                 false => say!("link {name} exists already"),
             },
-            LinkChange::Alter => match admin.alter_link(name, link).await? {
+            LinkChange::Alter { .. } => match admin.alter_link(name, link).await? {
                 altered if global.json() => say!("{}", json!({"name": name, "altered": altered})),
                 true => say!("altered link {name}"),
                 false => say!("link {name} has this definition already"),
@@ -249,7 +262,7 @@ async fn define(file: &Path, change: LinkChange, global: &Global) -> Ended {
 
     // Check the starts last, so that a link that stops does not keep the others from being defined.
     for name in links.keys() {
-        super::steer::check_start(name, global).await?;
+        super::steer::check_start(name, altered.iter().any(|old| old.name == *name), global).await?;
     }
     Ok(Exit::Ok)
 }
@@ -269,7 +282,7 @@ async fn rehearse(links: &BTreeMap<String, Link>, change: LinkChange, admin: &Ad
 
         let mut request = match change {
             LinkChange::Create => CreateLinkRequest::of(name, link),
-            LinkChange::Alter => CreateLinkRequest::altering(name, link),
+            LinkChange::Alter { .. } => CreateLinkRequest::altering(name, link),
         };
         request.dry_run = Some(earlier.clone());
         earlier.created.push(EarlierLink { name: name.clone(), definition: request.definition.clone() });

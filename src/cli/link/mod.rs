@@ -1,12 +1,13 @@
 //! The subcommands of `trivet link`: `define` checks, creates and alters links, `derive` writes their definitions,
 //! `steer` pauses and resumes them, `verify` compares them with their databases, `watch` waits for their runner, `show`
-//! prints them, and `runner` runs them.
+//! prints them, and `runner` runs them. `uncovering` finds the columns that an alteration lets in.
 
 mod define;
 mod derive;
 mod runner;
 mod show;
 mod steer;
+mod uncovering;
 mod verify;
 mod watch;
 
@@ -20,6 +21,7 @@ use crate::common::exit::Ended;
 use crate::common::global::Global;
 pub use define::explain_toml;
 pub use steer::check_start;
+pub use uncovering::uncovered_columns;
 
 /// Copies tables from and to MySQL, PostgreSQL and Kafka, and to webhooks, files and S3.
 #[derive(Clone, Debug, Subcommand)]

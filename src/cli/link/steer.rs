@@ -97,8 +97,8 @@ fn slots(row: &LinkRow) -> Vec<(String, String)> {
 }
 
 /// Waits briefly for the start of a link, and prints its error. Fails if it stops before its first row, as in the
-/// folder of another link.
-pub async fn check_start(name: &str, global: &Global) -> Ended<()> {
+/// folder of another link, or at the definition that it has just got by an alteration.
+pub async fn check_start(name: &str, is_altered: bool, global: &Global) -> Ended<()> {
     let watch = LinkWatch::new(name.to_owned(), START_MAX, global).await?;
     let has_started = |link: &LinkReport| {
         let has_definition = link.status.handled.alterations == link.row.requests.alterations;
@@ -110,7 +110,7 @@ pub async fn check_start(name: &str, global: &Global) -> Ended<()> {
         eprintln!("warning: link {name}: {warning}");
     }
     match (link.state(), &link.status.error) {
-        (LinkState::Stopped, _) if link.status.keep_from == Timestamp::ZERO => return refuse_stop(&link),
+        (LinkState::Stopped, _) if is_altered || link.status.keep_from == Timestamp::ZERO => return refuse_stop(&link),
         (LinkState::Stopped, Some(error)) => eprintln!("trivet: link {name} has stopped: {error}"),
         (_, Some(error)) => eprintln!("trivet: link {name} keeps trying: {error}"),
         (_, None) => {}

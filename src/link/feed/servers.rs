@@ -80,7 +80,8 @@ impl Servers {
         self.sources[server].tables().expect("only links from databases name tables")
     }
 
-    /// Reads the schemas of each part. A table whose rows the key cannot identify gets an obstacle.
+    /// Reads the schemas of each part. A table whose rows the key cannot identify gets an obstacle. A part that
+    /// has its first source table gets its columns.
     pub async fn describe(&self) -> Result<Vec<Arc<Schemas>>, Failure> {
         let calls = self.sources.iter().filter_map(|source| Some(source.tables()?.describe())).collect();
         let by_server = self.all(calls).await?;
@@ -97,6 +98,10 @@ impl Servers {
                 }
                 by_part[scope.part_of(table)].push(schema);
             }
+        }
+
+        for (part, schemas) in self.parts().iter().zip(&by_part).filter(|(part, _)| part.included.is_empty()) {
+            part.choice.lock().fix(schemas.iter().flatten().flat_map(|schema| &schema.columns));
         }
         Ok(by_part.into_iter().map(Arc::new).collect())
     }

@@ -23,7 +23,7 @@ use super::writer::FeedWriter;
 use super::written::WrittenKeys;
 use crate::context::{Context, Failure};
 use crate::progress::{SavedTable, Saver};
-use crate::source::{Cursor, Log, Scope, Sources};
+use crate::source::{ColumnChoice, Cursor, Log, Scope, Sources};
 
 /// A claimed table, with what its ranges have stored.
 struct ClaimedTable {
@@ -88,6 +88,13 @@ pub async fn start<'a>(
     }
     let mut claimed = try_join_all(claims).await?;
 
+    // Runners of 0.4.0 have stored neither a definition nor columns.
+    for (part, ClaimedTable { plan, .. }) in scopes[0].parts.iter().zip(&claimed) {
+        if plan.generation > 0 && plan.definition.is_none() {
+            part.adopt_choice(ColumnChoice::inherited());
+        }
+    }
+
     let servers = Servers::connect(sources, scopes).await?;
     let parts: Vec<PartSources> = (0..claimed.len()).map(|index| PartSources::new(&servers, index)).collect();
     let schemas = servers.describe().await?;
@@ -100,6 +107,12 @@ pub async fn start<'a>(
             .try_for_each(|(part, schemas)| suitability::check_new(part, schemas))
             .map_err(Failure::stop)?;
         suitability::check_servers(with_schemas)?;
+    }
+    for (((table, sources), schemas), defined) in claimed.iter().zip(&parts).zip(&schemas).zip(&*defined[0].parts) {
+        // A table that has joined before its source existed waits instead.
+        if !table.plan.is_unchecked {
+            suitability::check_columns(sources, schemas, defined.named_columns()).map_err(Failure::stop)?;
+        }
     }
     for ((table, sources), schemas) in claimed.iter_mut().zip(&parts).zip(&schemas) {
         if table.resumed.is_none() {
@@ -149,7 +162,9 @@ pub async fn start<'a>(
 fn restored_scopes(context: &Context, saver: &Saver) -> Vec<Scope> {
     let scopes = Scope::all(context);
     for part in scopes[0].parts.iter() {
-        let SavedTable { exclusions, columns } = saver.progress.lock().fed.saved(part.link.table()).unwrap_or_default();
+        let saved = saver.progress.lock().fed.saved(part.link.table());
+        let SavedTable { exclusions, columns, choice } = saved.unwrap_or_default();
+        part.adopt_choice(choice);
         *part.exclusions.lock() = exclusions;
         *part.columns.lock() = columns;
     }

@@ -10,6 +10,8 @@ use crate::source::{Schema, Scope, Shape};
 
 /// A warning or a refusal names at most this many tables.
 const SHOWN_TABLES_MAX: usize = 3;
+/// A warning names at most this many columns.
+const SHOWN_COLUMNS_MAX: usize = 8;
 
 /// Fails unless the link's key identifies the rows of a table.
 pub fn check_key(scope: &Scope, table: usize, schema: &Schema) -> Result<(), Failure> {
@@ -44,10 +46,26 @@ pub fn check_new(sources: &PartSources, schemas: &Schemas) -> Result<(), String>
         return Err(about_part(format!("no connection has the table {name}: {advice} it")));
     }
 
-    match unknown_exclusions(sources, schemas).first() {
-        Some(name) => Err(about_part(format!("no table has the column '{name}': correct `to.exclude`"))),
-        None => Ok(()),
+    check_columns(sources, schemas, sources.part().named_columns())
+}
+
+/// Refuses a name in `include` or `exclude` that has never matched a column, because it is probably misspelled.
+pub fn check_columns(sources: &PartSources, schemas: &Schemas, names: BTreeSet<String>) -> Result<(), String> {
+    let columns: BTreeSet<String> = all_columns(schemas).map(|column| column.to_lowercase()).collect();
+    if columns.is_empty() {
+        return Ok(());
     }
+
+    let part = sources.part();
+    let mut choice = part.choice.lock();
+    let Some(name) = names.iter().find(|name| !columns.contains(*name) && !choice.has_matched(name)) else {
+        choice.note_matches(names);
+        return Ok(());
+    };
+
+    let field = if part.included.is_empty() { "to.exclude" } else { "include" };
+    let text = format!("no table has the column '{name}': correct `{field}`");
+    Err(sources.servers.context().link.about_part(&part.link, &text))
 }
 
 /// Refuses a new link with a table that it cannot copy, or with a server that has no table of any part.
@@ -71,7 +89,7 @@ pub fn check_servers<'a>(parts: impl Iterator<Item = (&'a PartSources, &'a Schem
     Ok(())
 }
 
-/// Shows the names of a part that match nothing, and the columns that it excludes by itself.
+/// Shows the tables of a part that do not exist, and the columns that it omits by itself.
 pub fn warn(sources: &PartSources, schemas: &Schemas) {
     let part = sources.part();
     let mut warnings = Vec::new();
@@ -92,13 +110,20 @@ pub fn warn(sources: &PartSources, schemas: &Schemas) {
              write the present names into `to.exclude`, and run `trivet link alter`"
         ));
     }
-    let is_renamed = |name: &str| exclusions.renamed().any(|(_, entry)| entry.eq_ignore_ascii_case(name));
-    for name in unknown_exclusions(sources, schemas).into_iter().filter(|name| !is_renamed(name)) {
-        warnings.push(format!("no table has the column '{name}', which `to.exclude` names: check its spelling"));
-    }
-    for name in unknown_columns(&part.included, schemas) {
+
+    let is_renamed = |name: &String| exclusions.renamed().any(|(column, _)| column.eq_ignore_ascii_case(name));
+    let is_copied = |name: &String| schemas.iter().flatten().any(|schema| schema.layout.has(name));
+    let is_unasked =
+        |name: &&String| !(part.lists(name) || part.link.excludes(name) || is_renamed(name) || is_copied(name));
+    let unasked: BTreeSet<&String> = all_columns(schemas).filter(is_unasked).collect();
+    if part.included.is_empty() && !unasked.is_empty() {
+        let shown = Vec::from_iter(unasked.iter().take(SHOWN_COLUMNS_MAX).map(|name| format!("'{name}'"))).join(", ");
+        let more =
+            if unasked.len() > SHOWN_COLUMNS_MAX { format!(" ({} in all)", unasked.len()) } else { String::new() };
         warnings.push(format!(
-            "no table has the column '{name}', which `include` names: the link copies it when it appears"
+            "the documents omit columns that are new or look like secrets: {shown}{more}. To copy one, list all wanted \
+             columns in `tables.{}.include`, and run `trivet link alter`; otherwise add them to `to.exclude`",
+            part.link.table()
         ));
     }
 
@@ -114,14 +139,6 @@ fn absent_names(sources: &PartSources, schemas: &Schemas) -> Vec<String> {
     (0..names.len()).filter(is_absent).map(|index| names[index].to_string()).collect()
 }
 
-fn unknown_exclusions<'a>(sources: &'a PartSources, schemas: &Schemas) -> Vec<&'a str> {
-    unknown_columns(&sources.part().link.to.exclude, schemas)
-}
-
-fn unknown_columns<'a>(names: impl IntoIterator<Item = &'a String>, schemas: &Schemas) -> Vec<&'a str> {
-    let columns = || schemas.iter().flatten().flat_map(|schema| &schema.columns);
-    let is_unknown = |name: &&String| {
-        columns().next().is_some() && !columns().any(|column| column.to_lowercase() == name.to_lowercase())
-    };
-    names.into_iter().filter(is_unknown).map(String::as_str).collect()
+fn all_columns(schemas: &Schemas) -> impl Iterator<Item = &String> {
+    schemas.iter().flatten().flat_map(|schema| &schema.columns)
 }

@@ -109,8 +109,8 @@ impl FeedWriter<'_> {
             let source = self.origins.name(table)?;
             Some(format!(
                 "{source} has lost the column '{column}', which {view} uses, so the table and its views keep their \
-                 rows: restore the column, or drop the view, run `trivet link wait {}`, and create the view with the \
-                 present columns",
+                 rows: restore the column, or drop the view, put a new name into `include`, run `trivet link wait {}`, \
+                 and create the view with the present columns",
                 self.context.name
             ))
         })

@@ -3,9 +3,9 @@
 use trivet_base::catalog::change::SYSTEM_TABLE;
 use trivet_base::types::{SourceTable, check_table_name};
 
-use super::secrets::{is_secret_column, is_secret_table};
 use super::selection::{Selection, TableSelection};
 use super::{fetches, spelling};
+use crate::source::secrets::{is_secret_column, is_secret_table};
 use crate::source::{ALSO_FIELD, DescribedTable, FROM_FIELD, LISTED_TABLES_MAX, Listing};
 
 /// The tables of a link, and what a user should know about the choice.

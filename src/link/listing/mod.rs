@@ -4,7 +4,6 @@
 //! |---|---|
 //! | `selection` | what the user wants to see |
 //! | `choice` | chooses the tables and their columns |
-//! | `secrets` | recognises the names of secrets |
 //! | `spelling` | suggests a name for a misspelt one |
 //! | `fetches` | finds the fetches that do not fit a primary key |
 //! | `file` | writes the file |
@@ -12,7 +11,6 @@
 mod choice;
 mod fetches;
 mod file;
-mod secrets;
 mod selection;
 mod spelling;
 #[cfg(test)]

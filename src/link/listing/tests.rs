@@ -6,8 +6,8 @@ use trivet_base::catalog::change::SYSTEM_TABLE;
 use trivet_base::types::Link;
 
 use super::file::{INDEXED_ROWS_MAX, LINK_TABLES_MAX, Place, write};
-use super::secrets::is_secret_column;
 use super::*;
+use crate::source::secrets::is_secret_column;
 use crate::source::{Cascade, DescribedTable, LISTED_TABLES_MAX, Listing};
 
 const PLACE: Place<'_> = Place { connection: "db", schema: "shop", allowed_tables: &[] };

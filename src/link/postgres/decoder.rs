@@ -119,9 +119,11 @@ impl PgoutputDecoder {
 
         let Some(table) = by_name else { return by_oid.is_none() };
         let description = described.get(table).and_then(Option::as_ref);
-        let has_include = !self.scope.part(table).included.is_empty();
-        let is_absent = |name: &String| columns.iter().all(|column| column.name != *name);
-        if !has_include && description.is_some_and(|description| description.excluded.iter().any(is_absent)) {
+        // An excluded column that these rows lack may be among them under a former name, which the link copies.
+        let part = self.scope.part(table);
+        let is_excluded = |name: &String| part.link.excludes(name) || part.lists(name);
+        let is_absent = |name: &String| is_excluded(name) && columns.iter().all(|column| column.name != *name);
+        if part.included.is_empty() && description.is_some_and(|it| it.excluded.iter().any(is_absent)) {
             self.doubt(*oid, table);
             self.mappings.insert(*oid, RelationMapping { table, conversion: None, is_reshaped: false });
             return false;
@@ -137,7 +139,7 @@ impl PgoutputDecoder {
         let is_copied = |(name, _): &&(String, u32)| conversion.as_ref().is_none_or(|it| it.uses(name));
         let has_same_fields = description.is_some_and(|description| {
             let copied = description.columns.iter().filter(|(name, _)| !description.excluded.contains(name));
-            description.columns == formats || (has_include && copied.eq(formats.iter().filter(is_copied)))
+            description.columns == formats || copied.eq(formats.iter().filter(is_copied))
         });
         let only_grows =
             description.is_some_and(|it| it.columns.starts_with(&formats) || formats.starts_with(&it.columns));

@@ -9,7 +9,7 @@ use trivet_base::types::{Link, LinkCopy, Timestamp, Verification};
 
 use super::LinkProgress;
 use crate::position::Phase;
-use crate::source::{Exclusions, KnownColumns, LinkPart};
+use crate::source::{ColumnChoice, Exclusions, KnownColumns, LinkPart};
 
 /// What one table reports with each feed.
 #[derive(Clone, Default)]
@@ -35,6 +35,9 @@ pub struct SavedTable {
     /// The columns that it copies.
     #[serde(default)]
     pub columns: KnownColumns,
+    /// The columns that it may copy.
+    #[serde(default = "ColumnChoice::inherited")]
+    pub choice: ColumnChoice,
 }
 
 /// The progress of one table.
@@ -79,6 +82,11 @@ impl FedTables {
         if self.saved.is_empty() { Some(SavedTable::default()) } else { self.saved.get(table).cloned() }
     }
 
+    /// Whether the link has ever fed a table.
+    pub(super) fn has_begun(&self) -> bool {
+        !self.saved.is_empty()
+    }
+
     fn reports(&self) -> impl Iterator<Item = &FeedReport> {
         self.tables.iter().filter_map(|table| table.report.as_ref())
     }
@@ -115,7 +123,9 @@ impl LinkProgress {
     pub fn note_columns(&mut self, parts: &[LinkPart]) -> bool {
         let is_saved = |part: &LinkPart| {
             let Some(saved) = self.fed.saved.get(part.link.table()) else { return false };
-            saved.exclusions == *part.exclusions.lock() && saved.columns == *part.columns.lock()
+            saved.exclusions == *part.exclusions.lock()
+                && saved.columns == *part.columns.lock()
+                && saved.choice == *part.choice.lock()
         };
         if self.fed.saved.len() == parts.len() && parts.iter().all(is_saved) {
             return false;
@@ -123,7 +133,8 @@ impl LinkProgress {
 
         let saved = |part: &LinkPart| {
             let exclusions = part.exclusions.lock().clone();
-            (part.link.table().to_owned(), SavedTable { exclusions, columns: part.columns.lock().clone() })
+            let columns = part.columns.lock().clone();
+            (part.link.table().to_owned(), SavedTable { exclusions, columns, choice: part.choice.lock().clone() })
         };
         self.fed.saved = parts.iter().map(saved).collect();
         self.fed.is_unsaved = true;

@@ -41,7 +41,7 @@ pub struct LinkProgress {
     verification: Option<Verification>,
     mismatches: u64,
     collisions: u64,
-    /// Whether the target has yet to accept the link.
+    /// Whether the other system has yet to accept the link, or its new definition.
     is_new: bool,
     paused: bool,
     /// Why the link has stopped.
@@ -90,6 +90,8 @@ impl LinkProgress {
         if requests.alterations != self.handled.alterations && self.position.records == 0 {
             self.position.sweeps += requests.sweeps.saturating_sub(self.handled.sweeps);
         }
+        // The sources have yet to accept the new definition, and `link alter` waits for that.
+        self.is_new |= requests.alterations != self.handled.alterations && self.fed.has_begun();
         if requests.dismissals != self.handled.dismissals {
             self.letters.retain(|_| false);
         }

@@ -10,9 +10,12 @@
 //! | `cursor` | the part of a log that has been read, in one form for all kinds of logs |
 //! | `shape` | builds the key and the document of a row from its columns |
 //! | `layout` | tells changes of a schema that leave the documents valid from those that need a copy |
+//! | `choice` | fixes the columns of a table without `include` |
+//! | `secrets` | recognises the names of secrets |
 //! | `exclusions` | keeps an excluded column out after a rename |
 //! | `collations` | warns of keys that the database compares more loosely than Trivet |
 
+mod choice;
 mod collations;
 mod correction;
 mod cursor;
@@ -23,8 +26,10 @@ mod interface;
 mod layout;
 mod listed;
 mod scope;
+pub(crate) mod secrets;
 mod shape;
 
+pub use self::choice::ColumnChoice;
 pub(crate) use self::collations::loose_keys_warning;
 pub(crate) use self::correction::Correction;
 pub use self::cursor::{COMMIT_STREAM, Cursor, Point, Span, has_transactions};

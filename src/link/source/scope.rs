@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use trivet_base::types::{Link, SourceTable};
 
-use super::{Exclusions, KnownLayout};
+use super::{ColumnChoice, Exclusions, KnownLayout};
 use crate::context::Context;
 
 /// What one source serves of a link.
@@ -34,6 +34,8 @@ pub struct LinkPart {
     pub tables: Range<usize>,
     /// The only columns to copy besides those of the key, in lower case. Empty if the definition lists none.
     pub included: BTreeSet<String>,
+    /// The columns to copy if the definition lists none.
+    pub choice: Mutex<ColumnChoice>,
     /// What the link knows about their columns.
     pub exclusions: Mutex<Exclusions>,
     /// What it knows about the columns that it copies.
@@ -53,13 +55,29 @@ pub struct KnownColumns {
 }
 
 impl LinkPart {
-    /// Whether the definition keeps a column out of the documents. The key's columns are copied nevertheless.
+    /// Whether the link keeps a column out of the documents. The key's columns are copied nevertheless.
     pub fn omits(&self, column: &str) -> bool {
+        self.link.excludes(column) || !self.lists(column)
+    }
+
+    /// Whether `include` has a column, or else the link's own choice.
+    pub fn lists(&self, column: &str) -> bool {
         if self.included.is_empty() {
-            self.link.excludes(column)
+            self.choice.lock().has(column)
         } else {
-            !self.included.contains(&column.to_lowercase())
+            self.included.contains(&column.to_lowercase())
         }
+    }
+
+    /// The names in `include` and `exclude`, in lower case.
+    pub fn named_columns(&self) -> BTreeSet<String> {
+        self.link.to.exclude.iter().map(|name| name.to_lowercase()).chain(self.included.iter().cloned()).collect()
+    }
+
+    /// Continues with a choice of columns that an earlier start has made.
+    pub fn adopt_choice(&self, mut choice: ColumnChoice) {
+        choice.follow(&self.link, !self.included.is_empty(), &self.named_columns());
+        *self.choice.lock() = choice;
     }
 }
 
@@ -77,10 +95,13 @@ impl Scope {
                 link,
                 tables: first..tables.len(),
                 included,
+                choice: Mutex::default(),
                 exclusions: Mutex::default(),
                 columns: Mutex::default(),
             });
         }
+
+        parts.iter().for_each(|part| part.adopt_choice(ColumnChoice::default()));
 
         let tables: Arc<[_]> = tables.into();
         let parts: Arc<[_]> = parts.into();

@@ -58,7 +58,7 @@ impl ColumnChange {
             return !column.is_generated;
         }
 
-        let is_unlisted = !part.included.is_empty() && part.omits(&self.name);
+        let is_unlisted = !part.lists(&self.name);
         let may_feed_others = table.columns.iter().any(|column| column.is_needed && column.is_generated);
         is_unlisted && !may_feed_others && column.is_none_or(|column| !column.is_needed)
     }

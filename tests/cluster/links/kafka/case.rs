@@ -69,7 +69,7 @@ impl Case<'_> {
     #[track_caller]
     pub fn alter(&self, more: &str) {
         self.site.write(&format!("{}.toml", self.name), &(source(self.name, self.name) + more));
-        self.run("link alter @.toml");
+        self.run("link alter --yes @.toml");
     }
 
     /// Waits for the link, which must have exactly the dead letters with these keys.

@@ -20,7 +20,7 @@ pub async fn new_key_with_unread_rows(engine: Engine) {
     fixture.pause().await;
     server.sql("INSERT INTO t (id) VALUES (2); ALTER TABLE t RENAME COLUMN id TO number").await;
     site.write("links.toml", &definition("t", "shop.t", "n{number}"));
-    site.run("link alter links.toml").ok();
+    site.run("link alter --yes links.toml").ok();
 
     fixture.resume();
     site.wait("t").ok();
@@ -33,7 +33,7 @@ pub async fn new_exclusion_with_unread_rows(engine: Engine) {
     fixture.pause().await;
     server.sql("UPDATE t SET v = 'b', hidden = 'x'; ALTER TABLE t RENAME COLUMN hidden TO secret").await;
     site.write("links.toml", &(definition("t", "shop.t", "{id}") + "to.exclude = ['secret']"));
-    site.run("link alter links.toml").ok();
+    site.run("link alter --yes links.toml").ok();
 
     fixture.resume();
     fixture.assert_equal().await;
@@ -49,12 +49,11 @@ pub async fn unread_rename(engine: Engine) {
     fixture.purge().await;
     fixture.refuses_to_resume("link sweep").await;
 
-    // An operator can release the column.
-    for exclude in ["'hidden', 'legacy'", "'hidden'"] {
-        site.write("links.toml", &format!("{}to.exclude = [{exclude}]", definition("t", "shop.t", "{id}")));
-        site.run("link alter links.toml").ok();
-        site.wait("t").ok();
-    }
+    // An operator can ask for the column.
+    let entry = "tables.t = { from = 'shop.t', key = '{id}', include = ['legacy'] }";
+    site.write("links.toml", &format!("[links.t]\nfrom.connections = ['db']\n{entry}"));
+    site.run("link alter links.toml").ok();
+    site.wait("t").ok();
     assert!(fixture.documents("t").await["1"].contains("legacy"));
 }
 
@@ -77,5 +76,5 @@ pub async fn renamed_secrets(engine: Engine) {
     // The new name is one that the link has copied.
     fixture.server.sql("ALTER TABLE t DROP v, CHANGE hidden v BLOB").await;
     fixture.site.wait("t").ok();
-    assert_eq!(fixture.documents("t").await["2"], r#"{"id":2,"hidden_at":null,"_from":"db/shop.t"}"#);
+    assert_eq!(fixture.documents("t").await["2"], r#"{"id":2,"_from":"db/shop.t"}"#);
 }

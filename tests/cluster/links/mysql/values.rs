@@ -66,10 +66,10 @@ pub async fn a_strange_value_keeps_its_row(fixture: &Fixture) {
         "CREATE TABLE odd (id BINARY(3), part BINARY(1), text TEXT CHARSET cp1250, bad TEXT CHARSET ujis DEFAULT NULL,
          rare {rare}, PRIMARY KEY (id, part))"
     );
-    server.sql(&format!("{create}; {}", insert(1))).await;
+    server.sql(&format!("{create}; {}; ALTER TABLE odd ADD extras INT", insert(1))).await;
     site.create(&definition("odd", "shop.odd", "{id}/{part}")).ok();
     site.wait("odd").ok();
-    server.sql("ALTER TABLE odd ADD extras JSON NOT NULL").await;
+    server.sql("ALTER TABLE odd DROP extras; ALTER TABLE odd ADD extras JSON NOT NULL").await;
     site.wait("odd").ok();
     let unchecked = fixture.choose("SET check_constraint_checks = 0;", "");
     server.sql(&format!("{unchecked} {}; UPDATE odd SET bad = _ujis x'61a2b0'", insert(2))).await;

@@ -129,10 +129,11 @@ impl Fixture {
         self.assert_has(link, tables).await;
     }
 
-    /// Compares the documents of a table of Trivet with the server's own JSON, without the columns that the log lacks.
+    /// Compares the documents of a table of Trivet with the server's own JSON, without the columns that the log lacks,
+    /// and without `w`, which migrations add.
     async fn assert_has(&self, target: &str, tables: &[impl AsRef<str>]) {
         let (mut found, mut session) = (self.documents(target).await, self.server.session().await);
-        let omitted = if self.version().await < 18 { "{generated,secret}" } else { "{virtual,secret}" };
+        let omitted = if self.version().await < 18 { "{generated,secret,w}" } else { "{virtual,secret,w}" };
         let parse = |json: &str| serde_json::from_str::<Value>(json).expect("JSON");
         for table in tables.iter().map(AsRef::as_ref) {
             let document =

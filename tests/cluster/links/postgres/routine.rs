@@ -48,7 +48,6 @@ async fn harmless_statements_copy_nothing(version: Option<u32>) {
     it.assert_equal("t", BOTH).await;
     assert_eq!(it.copies(), 1);
 
-    // The next column follows the excluded one, but is no new name of it.
     it.pause().await;
     session.sql("DROP TABLE p3; ALTER TABLE t_0 ADD w int DEFAULT 1").await;
     it.site.run("link resume t").ok();

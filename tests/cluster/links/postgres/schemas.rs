@@ -180,7 +180,7 @@ async fn unread_rows_reveal_no_excluded_column_under_its_former_name() {
     it.pause().await;
     it.server.sql("INSERT INTO t VALUES (1, 'hidden'), (2, 'hidden'); ALTER TABLE t RENAME card TO secret").await;
     it.site.write("links.toml", &(definition("t", "t") + "to.exclude = ['secret']\n"));
-    it.site.run("link alter links.toml").ok();
+    it.site.run("link alter --yes links.toml").ok();
     it.site.run("link resume t").ok();
     it.assert_equal("t", &["t"]).await;
     assert!(!it.site.run("history t db/shop.t/2").ok().contains("hidden"));

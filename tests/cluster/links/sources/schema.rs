@@ -102,11 +102,8 @@ async fn tables_join_and_leave_one_stream(engine: Engine) {
     assert!(!site.run("history orders 1").ok().contains("private"));
     assert!(site.run("link describe shop").ok().contains("omit the column 'pan'"));
 
-    // A column can be excluded before it exists.
-    schema.define("link alter", &(ORDERS.replace("'card'", "'pan', 'total', 'pin'") + ITEMS));
-    schema.change("ALTER TABLE orders ADD pin INT DEFAULT 4711, ADD tax INT DEFAULT 2").await;
-    let fields = ["total", "pan", "pin", "tax"].map(|field| schema.fields("orders", field));
-    assert_eq!(fields, ["null", "null", "null", "2"]);
+    schema.define("link alter --yes", &(ORDERS.replace("'card'", "'pan', 'total'") + ITEMS));
+    assert_eq!(["total", "pan"].map(|field| schema.fields("orders", field)), ["null", "null"]);
 
     schema.define("link alter", &ITEMS.replace("{id}", "item-{id}"));
     assert!(site.run("scan items").ok().contains("item-2"));
@@ -124,6 +121,90 @@ async fn tables_of_mariadb_join_and_leave_one_stream() {
 #[ignore = "slice databases"]
 async fn tables_of_postgres_join_and_leave_one_slot() {
     tables_join_and_leave_one_stream(Engine::Postgres).await;
+}
+
+async fn no_column_arrives_unasked(engine: Engine) {
+    let Some(schema) = Schema::start(engine).await else { return };
+    let site = &schema.site;
+    let fields = || ["card", "total", "password", "note"].map(|field| schema.fields("orders", field)).join(" ");
+    let copies = || site.log().matches("the link copies a table").count();
+    let refuses = |option: &str, tables: &str, code, words| {
+        site.write("shop.toml", &format!("[links.shop]\nfrom.connections = ['db']\n{tables}"));
+        site.fails(&format!("{option} shop.toml"), code, words);
+    };
+    schema.server.sql("ALTER TABLE orders ADD password INT; INSERT INTO orders VALUES (1, 'private', 10, 4711)").await;
+    schema.define("link create", ORDERS);
+
+    // One column comes while the link runs, and one during a pause.
+    schema.change("ALTER TABLE orders ADD note INT DEFAULT 5; UPDATE orders SET total = 11").await;
+    site.run("link pause shop").ok();
+    schema.server.sql("UPDATE orders SET total = 12; ALTER TABLE orders ADD tax INT; UPDATE orders SET tax = 2").await;
+    site.run("link resume shop").ok();
+    site.wait("shop").ok();
+    assert_eq!((fields(), copies()), ("null 12 null null".into(), 1));
+    site.described("shop", "the warning", |link| link["warnings"].to_string().contains("'note', 'password', 'tax'"))
+        .await;
+
+    let misspelt = ORDERS.replace("card", "crad");
+    refuses("link alter", &misspelt, 2, "no longer excludes the column 'card'");
+    refuses("apply", &misspelt, 2, "--yes");
+    refuses("link alter --yes", &misspelt, 1, "no table has the column 'crad'");
+    let listing = |columns: &str| ORDERS.replace("exclude = ['card']", &format!("include = [{columns}]"));
+    refuses("link alter", &listing("'totl'"), 1, "no table has the column 'totl'");
+    assert!(!site.run("history orders 1").ok().contains("private"));
+
+    schema.define("link alter", &listing("'total', 'note', 'password'"));
+    assert_eq!(fields(), "null 12 4711 5");
+    refuses("link alter", ORDERS, 2, "the columns that `include` has kept out");
+
+    // A name that has matched once stops no later start.
+    schema.change("ALTER TABLE orders DROP note").await;
+    site.run("link sweep shop").ok();
+    site.wait("shop").ok();
+    assert_eq!(fields(), "null 12 4711 null");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn no_column_of_mariadb_arrives_unasked() {
+    no_column_arrives_unasked(Engine::Mariadb).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn no_column_of_postgres_arrives_unasked() {
+    no_column_arrives_unasked(Engine::Postgres).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn a_link_that_has_saved_no_choice_keeps_its_columns_without_a_copy() {
+    let Some(schema) = Schema::start(Engine::Mariadb).await else { return };
+    let site = &schema.site;
+    schema.server.sql("ALTER TABLE items ADD password INT; INSERT INTO items VALUES (1, 'a', 4711)").await;
+    schema.define("link create", &ITEMS.replace(" }", ", include = ['note', 'password'] }"));
+
+    // The link gets the definition and the row that a runner of 0.6.0 would have for these documents.
+    let client = connect(&site.cluster).await;
+    let link = client.admin().links().await.expect("listed")[0].row.id;
+    site.run("link pause shop").ok();
+    site.write("shop.toml", &format!("[links.shop]\nfrom.connections = ['db']\n{ITEMS}"));
+    site.run("link alter --yes shop.toml").ok();
+    let Schema { mut site, server } = schema;
+    site.end_runner("first", rustix::process::Signal::TERM);
+    let rows = client.table("trivet.links");
+    let saved = rows.get(link.key("tables")).await.expect("read").body.expect("saved").value;
+    let mut saved: Value = serde_json::from_slice(&saved).expect("JSON");
+    saved["items"].as_object_mut().expect("a table").remove("choice").expect("a choice");
+    rows.put(link.key("tables"), saved.to_string()).await.expect("written");
+    site.start_runner("second").await;
+
+    let schema = Schema { site, server };
+    schema.site.run("link resume shop").ok();
+    schema.change("UPDATE items SET password = 4712").await;
+    schema.change("ALTER TABLE items ADD tax INT DEFAULT 2; UPDATE items SET note = 'b'").await;
+    assert_eq!(["password", "tax"].map(|field| schema.fields("items", field)), ["4712", "null"]);
+    assert_eq!(schema.site.log().matches("the link copies a table").count(), 1);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -164,11 +245,13 @@ async fn a_copy_asks_before_it_deletes_most_rows_that_the_source_still_has() {
     let Some(schema) = Schema::start(Engine::Mariadb).await else { return };
     let site = &schema.site;
     let count = || site.run("scan items --count").ok();
-    schema.server.sql("INSERT INTO items SELECT seq, 'a' FROM seq_1_to_30").await;
+    schema.server.sql("INSERT INTO items SELECT seq, 'a' FROM seq_1_to_30; ALTER TABLE items ADD big LONGTEXT").await;
     schema.define("link create", &ITEMS.replace("{id}", "{id}/{note}"));
 
     // Every row gets a document that is too large.
     let spoil = async || {
+        schema.server.sql("ALTER TABLE items DROP IF EXISTS big").await;
+        site.wait("shop").ok();
         schema.server.sql("ALTER TABLE items ADD big LONGTEXT AS (REPEAT('\\\\', 600000)) VIRTUAL").await;
         site.fails("link wait shop --timeout 60s", 1, "would delete most rows of items");
         assert_eq!(site.describe("shop")["cause"], "would_delete_rows");

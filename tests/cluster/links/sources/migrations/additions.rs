@@ -6,6 +6,8 @@ use super::deployment::Deployment;
 
 /// The new column whose query the gate holds back.
 const ADDED: &str = "@_wrapping";
+/// The columns of the items with the new one.
+const LONGER: &[&str] = &["order_id", "quantity", "note", "size", "spare", ADDED];
 
 pub async fn additive_migrations_copy_nothing(case: Case<'_>) {
     let migrations = [
@@ -56,14 +58,15 @@ pub async fn rewrites_copy_nothing(case: Case<'_>) {
         assert_eq!(case.copies(), copies, "{rewrite}");
     }
 
-    case.sql("ALTER TABLE @_items ALTER gift TYPE int USING gift + 1").await;
+    case.sql("ALTER TABLE @_items ALTER size TYPE int USING size + 1").await;
     case.assert_equal().await;
 }
 
-/// Adds a column that the link cannot fill in yet, and places an order at once.
+/// Adds a column, places an order at once, and asks for the column, which the link cannot fill in yet.
 async fn add_held_column(case: Case<'_>) {
     case.deployment.gate.hold(&case.named(ADDED));
     case.sql(&format!("ALTER TABLE @_items ADD {ADDED} INT DEFAULT 7; {}", order(3))).await;
+    case.run_with_file("link alter", &case.definition_with(LONGER)).ok();
 }
 
 /// Orders must arrive while the link waits for the old rows of the new column, and `link wait` must not return.
@@ -81,7 +84,7 @@ pub async fn assert_fresh_while_held(case: Case<'_>, column: &str, next_order: u
 
 async fn release_and_compare(case: Case<'_>, copies: [usize; 3]) {
     case.deployment.gate.release(&case.named(ADDED));
-    case.assert_equal().await;
+    case.assert_equal_with(LONGER).await;
     assert_eq!(case.copies(), copies);
 }
 

@@ -7,7 +7,7 @@ use trivet_base::types::{Reason, ScanBounds};
 use trivet_client::Table;
 
 use super::case::Case;
-use super::deployment::TABLES;
+use super::deployment::{FIRST_COLUMNS, TABLES};
 use crate::harness::{HEALTHY_WITHIN, eventually};
 
 /// The rows of a view, as the texts of [`View::query`].
@@ -132,7 +132,7 @@ impl Case<'_> {
         self.assert_behind(view.name(), moment).await;
     }
 
-    /// Compares a table with these columns of its source, or with all if the list is empty.
+    /// Compares a table with these columns of its source, or with those of its creation if the list is empty.
     pub async fn assert_table(&self, table: &str, listed: &[&str]) {
         let catalog = format!(
             "SELECT column_name, data_type FROM information_schema.columns
@@ -140,7 +140,8 @@ impl Case<'_> {
         );
         let mut columns = self.query(&catalog).await;
         let is_listed = |name: &str| listed.iter().any(|listed| self.named(listed) == name);
-        columns.retain(|column| listed.is_empty() || column[0] == "id" || is_listed(&column[0]));
+        let is_first = |name: &str| listed.is_empty() && FIRST_COLUMNS.contains(&name);
+        columns.retain(|column| column[0] == "id" || is_first(&column[0]) || is_listed(&column[0]));
         let names: Vec<&str> = columns.iter().map(|column| column[0].as_str()).collect();
 
         let mut expected = Vec::new();

@@ -26,6 +26,10 @@ const SCHEMA: &str = "
     INSERT INTO @_items (id, order_id, quantity) VALUES (11, 1, 2), (12, 1, 3), (21, 2, 2), (22, 2, 3);
     INSERT INTO @_coupons VALUES (1, 1, 10), (2, 1, 20)";
 
+/// The columns of all tables in [`SCHEMA`], besides `id`.
+pub const FIRST_COLUMNS: [&str; 10] =
+    ["user_id", "pieces", "status", "order_id", "quantity", "note", "size", "spare", "shop", "percent"];
+
 pub const PAGES: &str = "name = '@_pages'\nkind = 'rekeyed'\nshards = 1\n\
     [[sources]]\ntable = '@_orders'\npartition_by = 'user_id'\norder_by = ['id']\n\
     [sources.join.items]\ntable = '@_items'\non = { order_id = 'id' }\nmany = true\norder_by = ['id']\n\

@@ -99,17 +99,17 @@ pub async fn a_removed_column_stays_while_a_view_uses_it(case: Case<'_>) {
     assert_eq!(case.copies(), copies);
 }
 
-pub async fn an_absent_column_gives_a_warning_until_it_is_added(case: Case<'_>) {
+pub async fn an_absent_column_stops_the_link_until_it_is_added(case: Case<'_>) {
     let longer = [LISTED, &["colour"]].concat();
-    let warns = |link: &Value| link["warnings"].to_string().contains("colour");
     let copies = case.copies();
-    case.run_with_file("link alter", &case.definition_with(&longer)).ok();
-    case.described("the link warns of the column", warns).await;
+    // On a busy machine, the command may return before the link has stopped.
+    case.run_with_file("link alter", &case.definition_with(&longer));
+    case.described("the link stops", |link| link["state"] == "stopped" && link["error"].to_string().contains("colour"))
+        .await;
     case.sql(&order(3)).await;
-    case.assert_equal_with(&longer).await;
 
     case.sql("ALTER TABLE @_items ADD colour VARCHAR(9) DEFAULT 'red'").await;
+    case.resume();
     case.assert_equal_with(&longer).await;
-    case.described("the warning ends", |link| !warns(link)).await;
     assert_eq!(case.copies(), copies);
 }

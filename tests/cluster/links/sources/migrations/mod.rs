@@ -54,7 +54,7 @@ async fn a_link_copies_only_its_listed_columns(engine: Engine) {
         listed_columns::other_columns_cause_no_read_after_a_pause(it.case("paused")).boxed(),
         listed_columns::the_list_changes_without_a_copy(it.case("altered")).boxed(),
         listed_columns::a_removed_column_stays_while_a_view_uses_it(it.case("removed")).boxed(),
-        listed_columns::an_absent_column_gives_a_warning_until_it_is_added(it.case("absent")).boxed(),
+        listed_columns::an_absent_column_stops_the_link_until_it_is_added(it.case("absent")).boxed(),
     ]);
 }
 

@@ -55,8 +55,12 @@ pub async fn a_table_continues_when_its_view_takes_the_new_name(case: Case<'_>) 
     case.sql(&format!("{RENAME}; {LATE_ORDER}")).await;
     before.assert_kept(case, "user_id").await;
 
+    let columns = ["customer_id", "pieces", "status"];
+    case.run_with_file("link alter", &format!("{}tables.@_orders.include = {columns:?}\n", case.definition())).ok();
     case.run_with_file("view create --replace --yes --wait 60s", &PAGES.replace("user_id", "customer_id")).ok();
-    case.assert_equal().await;
+    case.wait();
+    case.assert_table("orders", &columns).await;
+    case.assert_fresh(View::Pages).await;
 }
 
 pub async fn a_column_that_is_dropped_in_a_pause_holds_its_table(case: Case<'_>) {

@@ -1,4 +1,4 @@
-//! Recognises tables and columns with secrets by their names. The file names each one, so a user can correct a guess.
+//! Recognises tables and columns with secrets by their names. A link names each one, so a user can correct a guess.
 
 use crate::source::DescribedTable;
 
