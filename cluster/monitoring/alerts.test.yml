@@ -124,15 +124,13 @@ tests:
           - { labels: '{alertname="TrivetLinkNotRunning"}', value: 1 }
           - { labels: '{alertname="TrivetLinkLags"}', value: 1 }
 
-  - name: new repairs and collisions of a link alert for an hour, and old ones do not when another node reports them
+  - name: new repairs of a link alert for an hour, and old ones do not when another node reports them
     interval: 1m
     input_series:
       - series: 'trivet_link_mismatches_total{job="trivet", instance="n1", link="in"}'
         values: 3x4 stale
       - series: 'trivet_link_mismatches_total{job="trivet", instance="n2", link="in"}'
         values: _x5 3x4 4x70
-      - series: 'trivet_link_collisions_total{job="trivet", instance="n2", link="in"}'
-        values: _x5 7x4 9x70
     promql_expr_test:
       - expr: count by (alertname, link) (ALERTS{alertstate="firing"})
         eval_time: 9m
@@ -141,7 +139,6 @@ tests:
         eval_time: 12m
         exp_samples:
           - { labels: '{alertname="TrivetLinkMismatch", link="in"}', value: 1 }
-          - { labels: '{alertname="TrivetLinkCollisions", link="in"}', value: 1 }
       - expr: count by (alertname, link) (ALERTS{alertstate="firing"})
         eval_time: 75m
         exp_samples: []

@@ -481,15 +481,6 @@ groups:
           summary: "A link has repaired rows that differed from its database."
           remedy: "Look for writes that bypass the database's log, such as those with `sql_log_bin = 0`. Check the repair with `trivet link verify`."
 
-      - alert: TrivetLinkCollisions
-        expr: max by (job, link) (increase(trivet_link_collisions_total[1h])) > 0
-        for: 1m
-        labels:
-          severity: warning
-        annotations:
-          summary: "Rows of several source tables have the same key, so one hides the others."
-          remedy: "If the ids of the tables overlap, put `{_from}` into `to.key`, and run `trivet link alter`. Rows that move between tables need no action."
-
       - alert: TrivetSpansDropped
         expr: rate(trivet_spans_dropped_total[5m]) > 0
         for: 15m

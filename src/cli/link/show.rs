@@ -31,9 +31,6 @@ pub async fn list(global: &Global) -> Ended {
             if let Some(error) = &link.status.error {
                 say!("{}: {error}", link.name);
             }
-            if let Some(hint) = collisions(link) {
-                say!("{}: {hint}", link.name);
-            }
         }
     }
     Ok(Exit::Ok)
@@ -115,7 +112,7 @@ fn details(link: &LinkReport) -> impl Iterator<Item = (&'static str, String)> {
         ("repaired rows", repaired),
         ("retained log", retained),
         ("last verify", status.verification.as_ref().map(verification)),
-        ("warning", lines(collisions(link).into_iter().chain(status.warnings.clone()).collect())),
+        ("warning", lines(status.warnings.clone())),
         ("error", status.error.clone()),
     ];
     details.into_iter().filter_map(|(label, text)| Some((label, text?)))
@@ -135,15 +132,6 @@ fn copy(LinkCopy { table, reason, rows_read, rows_estimate, rows_checked, error,
         _ => format!("read {}", text::count(*rows_read, "row")),
     };
     format!("{table}, because {reason}; {read}")
-}
-
-/// The warning for a link that has seen the same key in several tables.
-pub fn collisions(link: &LinkReport) -> Option<String> {
-    let count = text::count(Some(link.status.collisions).filter(|count| *count > 0)?, "collision");
-    Some(format!(
-        "{count} of keys, where one row hides another: if the ids of the tables overlap, put `{{_from}}` into \
-         `to.key`, and run `trivet link alter`"
-    ))
 }
 
 /// The result of a verification, and a line for each example.

@@ -57,9 +57,6 @@ pub async fn run(Args { name, repair, wait }: Args, global: &Global) -> Ended {
     } else {
         say!("link {name}: {}", show::verification(&found));
     }
-    if let Some(hint) = show::collisions(&link) {
-        eprintln!("trivet: link {name}: {hint}");
-    }
 
     refuse_dead_letters(&link)?;
     if found.differences() == 0 {

@@ -52,6 +52,7 @@ pub fn adapt(plan: &mut FeedPlan, sources: &PartSources, schemas: &Schemas, is_a
     plan.doubted = TableSet::default();
     plan.copy = None;
     plan.repair = None;
+    plan.duplicate = None;
     (0..sources.count()).for_each(|table| plan.make_stale(table, CopyCause::Definition));
 }
 

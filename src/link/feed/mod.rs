@@ -12,6 +12,7 @@
 //! | `position` | what each range stores: its cursors, and the plan of the link |
 //! | `ranges` | claims the ranges, and sends each its part of a batch |
 //! | `origins` | decides between source tables that have the same key |
+//! | `duplicates` | stops the table while they keep having it |
 //! | `servers` | calls the sources |
 //! | `suitability` | checks their tables against the definition |
 //! | `schemas` | follows their schemas, and waits for missing tables |
@@ -57,6 +58,7 @@ mod cuts;
 mod definition;
 mod deletions;
 mod doubts;
+mod duplicates;
 mod feeder;
 mod finder;
 mod inquiry;

@@ -47,6 +47,11 @@ pub fn has_origin(value: &[u8]) -> bool {
     split(value).is_some()
 }
 
+/// Whether further tables had the key of this value.
+pub fn has_several_origins(value: &[u8]) -> bool {
+    split(value).is_some_and(|(_, tail)| !tail.also.is_empty())
+}
+
 fn split(document: &[u8]) -> Option<(&[u8], Tail)> {
     let tail_start = document.windows(TAIL_START.len()).rposition(|window| window == TAIL_START)?;
     let (columns, tail) = document.split_at(tail_start);

@@ -111,6 +111,12 @@ pub struct FeedPlan {
     /// The table has been whole at all cuts of the link from this one on. Zero if it was not whole at the last one.
     #[serde(skip_serializing_if = "is_default")]
     pub whole_since: Timestamp,
+    /// The number of collisions that are known to have ended.
+    #[serde(skip_serializing_if = "is_default")]
+    pub checked_collisions: u64,
+    /// Why the table has stopped, with the next step, while two source tables have one key.
+    #[serde(skip_serializing_if = "is_default")]
+    pub duplicate: Option<String>,
     /// Whether this start is the first one for the table.
     #[serde(skip)]
     pub is_first: bool,
@@ -241,6 +247,11 @@ impl FeedPlan {
     /// Whether the table has all rows, as far as the logs are applied.
     pub fn is_complete(&self) -> bool {
         self.stale.is_empty() && self.copy.is_none()
+    }
+
+    /// Whether two source tables may have one key.
+    pub fn has_suspects(&self) -> bool {
+        self.counts.collisions > self.checked_collisions
     }
 
     /// Whether documents may have other fields than their source, although their values are right.

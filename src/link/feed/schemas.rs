@@ -176,7 +176,7 @@ impl FeedWriter<'_> {
     /// Whether the changes of a table are unusable now. It is stale then, so a copy replaces them.
     pub fn skips_rows(&self, table: usize) -> bool {
         let has_obstacle = self.schemas.get(table).and_then(Option::as_ref).is_some_and(|it| it.obstacle.is_some());
-        has_obstacle || self.misfit.is_some()
+        has_obstacle || self.misfit.is_some() || self.position.plan.duplicate.is_some()
     }
 
     /// The tables that were there and are missing now.
@@ -184,8 +184,13 @@ impl FeedWriter<'_> {
         self.position.plan.present.iter().filter(|&table| self.schemas[table].is_none()).collect()
     }
 
-    /// Why the part makes no progress, if it waits for a table.
+    /// Why the part makes no progress, if it waits.
     pub fn obstacle(&self) -> Option<String> {
+        self.source_obstacle().or_else(|| self.position.plan.duplicate.clone())
+    }
+
+    /// The same, if it waits for a table that it cannot read.
+    pub fn source_obstacle(&self) -> Option<String> {
         if let Some((_, obstacle)) = obstacles(&self.schemas).next() {
             return Some(obstacle.to_owned());
         }

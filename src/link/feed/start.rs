@@ -13,7 +13,7 @@ use trivet_client::{Client, Table};
 use super::cuts::cut_before_first_copy;
 use super::definition;
 use super::feeder::StartedLink;
-use super::origins::has_origin;
+use super::origins::{has_origin, has_several_origins};
 use super::position::{CopyCause, FedDefinition, FeedPlan, FeedPosition};
 use super::ranges::ClaimedRanges;
 use super::servers::{PartSources, Schemas, Servers};
@@ -226,6 +226,7 @@ async fn new_plan(
         stale: (0..schemas.len()).collect(),
         cause: Some(cause),
         counts: former.counts,
+        checked_collisions: former.checked_collisions,
         largest: former.largest,
         definition: sources.servers.have_tables().then(|| FedDefinition::for_part(sources)),
         may_delete_bad_rows: former.has_asked && is_requested,
@@ -241,13 +242,15 @@ async fn new_plan(
         return Ok(plan);
     }
 
-    plan.largest = largest_document(claimed).await?;
+    (plan.largest, plan.counts.collisions) = survey_documents(claimed).await?;
     Ok(FeedPlan { was_empty: plan.largest == 0, is_unchecked: true, ..plan })
 }
 
-/// The size of the largest document of a new table. Stops the link if a client has written one.
-async fn largest_document(ClaimedTable { context, table, .. }: &ClaimedTable) -> Result<usize, Failure> {
+/// The size of the largest document of a new table, and the number of those that name several source tables. Stops the
+/// link if a client has written a document.
+async fn survey_documents(ClaimedTable { context, table, .. }: &ClaimedTable) -> Result<(usize, u64), Failure> {
     let mut largest = 0;
+    let mut collisions = 0;
     let mut scan = table.scan(ScanBounds::All);
     while let Some(page) = scan.next_page().await? {
         for value in page.body.rows.into_iter().filter_map(|row| row.value) {
@@ -260,9 +263,10 @@ async fn largest_document(ClaimedTable { context, table, .. }: &ClaimedTable) ->
                 )));
             }
             largest = largest.max(value.len());
+            collisions += u64::from(has_several_origins(&value));
         }
     }
-    Ok(largest)
+    Ok((largest, collisions))
 }
 
 /// The writer of a table, with the present definition in its plan. If it cannot resume, it begins at `joining`.

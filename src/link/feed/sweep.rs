@@ -18,6 +18,7 @@ use tokio::sync::SemaphorePermit;
 use trivet_base::runtime::{Instant, sleep};
 use trivet_base::types::{Timestamp, Verification};
 
+use super::duplicates::check_keys;
 use super::feeder::{Feeder, StartedLink};
 use super::inquiry::inquire;
 use super::position::{FeedPlan, Sweep, SweepStep, SweepTally, TableSet};
@@ -72,6 +73,11 @@ enum DueWork {
 pub async fn keep_sweeping(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<Infallible, Failure> {
     let mut slow_until = link.context.clock.now();
     loop {
+        if feeder.writer.lock().await.position.plan.has_suspects()
+            && !has_succeeded(link, feeder, check_keys(feeder).await.map(drop), true).await?
+        {
+            continue;
+        }
         if needs_inquiry(feeder).await
             && !has_succeeded(link, feeder, inquire(link, feeder).await.map(drop), true).await?
         {
@@ -310,8 +316,9 @@ async fn sweep(link: &StartedLink<'_>, feeder: &Feeder<'_>, kind: SweepKind) -> 
 
         match following? {
             Some(following) => (round, next) = following,
-            None if next == SweepStep::End => return end(feeder, kind).await,
-            None => return Ok(()),
+            None if next != SweepStep::End => return Ok(()),
+            None if kind == SweepKind::Copy && !check_keys(feeder).await? => return Ok(()),
+            None => return end(feeder, kind).await,
         }
     }
 }

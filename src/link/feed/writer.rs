@@ -11,6 +11,7 @@ use trivet_client::Table;
 use super::budget;
 use super::child_index::ChildIndex;
 use super::doubts::Doubts;
+use super::duplicates::Suspects;
 use super::finder::DeletionFinder;
 use super::origins::{KeyEdit, Origins};
 use super::position::{CopyCause, FeedCounts, FeedPosition, Sweep, SweepTally};
@@ -26,8 +27,8 @@ use crate::letters::{DeadLetter, LETTERS_MAX, letter_id};
 use crate::progress::{FeedReport, Saver};
 use crate::source::{Cursor, SourceKey, SourceRow};
 
-/// The dead letter of a key that is too long shows this many of its characters.
-const KEY_CHARS_SHOWN: usize = 100;
+/// A message shows at most this many characters of a key.
+pub const KEY_CHARS_SHOWN: usize = 100;
 
 /// Stored values, by key.
 pub type StoredValues = HashMap<Bytes, Versioned>;
@@ -48,6 +49,8 @@ pub struct FeedWriter<'a> {
     pub schemas: Arc<Schemas>,
     /// The names of the source tables, as documents show them in `_from`.
     pub origins: Origins,
+    /// The keys that several of them may have.
+    pub suspects: Suspects,
     /// The template of the keys, if it can give two rows of a database one key.
     pub ambiguous_template: Option<AmbiguousTemplate>,
     /// The position after the open batch. Between batches, each range has all its rows up to there.
@@ -106,6 +109,7 @@ impl<'a> FeedWriter<'a> {
             ambiguous_template: template.and_then(AmbiguousTemplate::new),
             letter_table: is_one_of_several.then(|| table.name().to_owned()),
             origins: Origins::new(sources.origins(), ranges.value_bytes_max),
+            suspects: Suspects::at_start(position.plan.has_suspects()),
             ahead: position.cursors.clone(),
             context,
             saver,
@@ -226,7 +230,10 @@ impl<'a> FeedWriter<'a> {
         let plan = &mut self.position.plan;
         let length = edit.value.as_ref().map_or(0, Bytes::len);
         plan.largest = plan.largest.max(length);
-        plan.counts.collisions += u64::from(edit.is_collision);
+        if edit.is_collision {
+            plan.counts.collisions += 1;
+            self.suspects.add(&key);
+        }
 
         for (table, document) in edit.orphans {
             self.batch.bytes += document.len();

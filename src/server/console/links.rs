@@ -23,7 +23,6 @@ struct LinkSummary {
     rows: u64,
     bad_rows: u64,
     mismatches: u64,
-    collisions: u64,
     /// The differences that the last verification has found.
     differences: Option<u64>,
     /// The log that the database keeps, if it has reached half of its limit.
@@ -55,7 +54,6 @@ impl LinkSummary {
             rows: report.status.rows,
             bad_rows: report.status.bad_rows,
             mismatches: report.status.mismatches,
-            collisions: report.status.collisions,
             differences: report.status.verification.map(|found| found.differences()),
             high_log: report.status.retained.filter(|log| log.is_high()),
             runner: report.status.runner,

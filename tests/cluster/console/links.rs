@@ -37,7 +37,7 @@ async fn the_console_shows_a_link_and_its_error() {
     let id = create_source(&cluster, trivet).await;
     trivet(&format!("put trivet.links {{{id}}}/status {}", troubled())).ok();
     browser.until("[data-name=From]", "both sources", |shown| shown == ["db0,db1/shop.t{0..3}", "t"]).await;
-    let notes = ["1 difference", "{_from}", "of log for it", "repaired 3 rows"];
+    let notes = ["1 difference", "of log for it", "repaired 3 rows"];
     browser.until(".notice", "all notes", |shown| notes.iter().all(|note| shown.concat().contains(note))).await;
     browser.check("source-link").await;
 }

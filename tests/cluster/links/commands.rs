@@ -91,7 +91,7 @@ async fn verify_succeeds_only_on_a_new_clean_result_and_other_commands_show_all_
 
 async fn shows_findings(site: &Site) {
     let described = site.run("link describe in").ok();
-    for words in ["db0,db1/shop.t{0..3}", "5 MiB of at most 8 MiB", "`{_from}`", "1 missing", "  CHECKPOINT;\n"] {
+    for words in ["db0,db1/shop.t{0..3}", "5 MiB of at most 8 MiB", "1 missing", "  CHECKPOINT;\n"] {
         assert!(described.contains(words), "{words}: {described}");
     }
     let created = site.create(&described[described.find("[links").expect("a definition")..]);

@@ -28,6 +28,8 @@ pub struct Application {
     pub report: Report,
     /// Number of rows written so far.
     pub written: u64,
+    /// The id that the last move has left in several tables, with the table that keeps it.
+    pub moving: Option<(u64, Place)>,
 }
 
 impl Application {
@@ -61,6 +63,7 @@ impl Application {
 
     /// Changes some rows.
     pub fn write(&mut self) {
+        self.end_move();
         if self.plan.moves && self.random.per_mille(250) { self.move_row() } else { self.change_rows() }
     }
 
@@ -104,6 +107,19 @@ impl Application {
             let new = (place == to && self.random.per_mille(800)).then(|| self.good_row(place, id));
             if new.is_some() || old.is_some() && self.random.per_mille(600) {
                 self.commit(place.server, vec![Change::Row(old, new)]);
+            }
+        }
+        self.moving = Some((id, to));
+    }
+
+    /// Deletes the remaining copies of the moved row, because a key that stays in two tables stops the link's table.
+    pub fn end_move(&mut self) {
+        let Some((id, to)) = self.moving.take() else { return };
+        for place in PLACES.into_iter().filter(|place| *place != to) {
+            let old = self.databases.lock().newest(place, id);
+            if old.is_some() {
+                self.commit(place.server, vec![Change::Row(old, None)]);
+                self.report.count("moves ended late");
             }
         }
     }

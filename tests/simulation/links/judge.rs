@@ -63,20 +63,15 @@ pub fn list(databases: &Databases, user: u64, rows: &[Value], at: u64) -> Result
     Ok(())
 }
 
-/// Checks that a final document names exactly the tables that have its key. Returns their number.
-pub fn origins(databases: &Databases, id: u64, document: &Bytes) -> Result<usize, String> {
+/// Checks that a final document names exactly the tables that have its key.
+pub fn origins(databases: &Databases, id: u64, document: &Bytes) -> Result<(), String> {
     let document = parse(document);
     let named = document["_also"].as_array().into_iter().flatten().chain([&document["_from"]]);
     let mut named: Vec<&str> = named.filter_map(Value::as_str).collect();
     named.sort_unstable();
     let places = PLACES.into_iter().filter(|place| databases.newest(*place, id).is_some());
     let expected: Vec<String> = places.map(Place::origin).collect();
-    if named == expected { Ok(named.len()) } else { Err(format!("{expected:?} have the key of {document}")) }
-}
-
-/// The number of rows that the table cannot show because they share their keys.
-pub fn hidden_rows(databases: &Databases) -> u64 {
-    IDS.flat_map(|id| PLACES.into_iter().filter_map(move |place| databases.newest(place, id)).skip(1)).count() as u64
+    if named == expected { Ok(()) } else { Err(format!("{expected:?} have the key of {document}")) }
 }
 
 /// Checks a verification that began after this time, while the logs have all changes. It may miss only rows whose keys

@@ -61,7 +61,7 @@ const FLOORS: &[(&str, u64)] = &[
     ("source ages from non-leaders", 2_000),
     ("versions of fed keys judged", 5_000),
     ("dead letters compared", 100),
-    ("colliding keys compared", 50),
+    ("moves ended late", 50),
     ("source tables truncated", 50),
     ("cascades", 200),
     ("links altered", 50),

@@ -52,7 +52,7 @@ impl Linking {
         let model = Modelled { databases: Shared::default(), plan: plan.clone(), random, report: report.clone() };
         let mut application = {
             let Modelled { databases, plan, report, .. } = model.clone();
-            Application { databases, plan, random: of_application, report, written: 0 }
+            Application { databases, plan, random: of_application, report, written: 0, moving: None }
         };
         (0..EARLY_WRITES).for_each(|_| application.write());
         let mut faults = Faults::new(model.clone(), cluster.network.clone(), cluster.addresses(), of_faults);
@@ -131,6 +131,7 @@ struct Ending {
 impl Ending {
     /// Lets the link finish the commands that are under way, and compares.
     async fn settle(&self, application: &mut Application) -> Result<(), String> {
+        application.end_move();
         self.operator.alter(self.operator.has_echo).await;
         self.operator.request(LinkAction::Resume).await;
         application.insert_unlogged_rows();
@@ -143,7 +144,7 @@ impl Ending {
         (application.plan.truncates, application.plan.moves) = (false, false);
         application.plan.cascades = false;
         let tables = self.operator.tables().len() as u64;
-        let expected = (tables * (1 + judge::hidden_rows(&self.databases.lock())), tables, tables);
+        let expected = (tables, tables, tables);
         application.bypass_log();
         let (found, ()) = tokio::select! {
             never = application.run() => match never {},
@@ -194,9 +195,7 @@ impl Ending {
             let (databases, document) = (self.databases.lock(), versions.first().and_then(|row| row.value.as_ref()));
             judge::row(&databases, id, document, at)?;
             rows += u64::from(document.is_some());
-            if document.map_or(Ok(0), |document| judge::origins(&databases, id, document))? > 1 {
-                report.count("colliding keys compared");
-            }
+            document.map_or(Ok(()), |document| judge::origins(&databases, id, document))?;
             if !MOVING.contains(&id) {
                 judge::history(&databases, id, &versions)?;
                 versions.iter().for_each(|_| report.count("versions of fed keys judged"));

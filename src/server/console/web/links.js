@@ -47,14 +47,13 @@ function stateBadge({ state, error }) {
 }
 
 // The findings about a link, and the next step. Further lines of an error can be statements to copy.
-function notice({ name, state, error, bad_rows, mismatches, collisions, differences, high_log }) {
+function notice({ name, state, error, bad_rows, mismatches, differences, high_log }) {
   const cause = state === 'not_running' ? 'no runner reports on it: start one that has its connections, or read the log of the runner' : error;
   const [first, ...lines] = (cause ?? '').split('\n');
   const warnings = [
     first.replace(/:$/, ''),
     bad_rows > 0 && `\`trivet link bad ${name}\` lists its dead letters`,
     differences > 0 && `the last verification found ${count(differences, 'difference')}: run \`trivet link verify ${name} --repair\``,
-    collisions > 0 && `it counted ${count(collisions, 'collision')} of keys: if the ids of its tables overlap, create it with \`{_from}\` in \`to.key\``,
     high_log && `its database keeps ${bytes(high_log.bytes)} of log for it, and discards that at ${bytes(high_log.bytes_max)}`,
   ].filter(Boolean);
   const texts = mismatches > 0 ? [...warnings, `sweeps have repaired ${count(mismatches, 'row')}`] : warnings;

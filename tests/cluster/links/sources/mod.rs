@@ -17,11 +17,12 @@ use super::servers::Engine;
 
 /// Runs all cases at once, each with a link and tables of its own.
 async fn run_cases(engine: Engine) {
-    let names = ["moves", "keys", "letters", "stops", "verify", "regular", "vanishes", "refused", "dropped"];
+    let names = ["moves", "twice", "keys", "letters", "stops", "verify", "regular", "vanishes", "refused", "dropped"];
     let Some(shop) = Shop::start(1, &[engine], &names).await else { return };
     let case = |name| shop.cases(name).remove(0);
     together([
         rows::rows_move_and_collide(case("moves")).boxed(),
+        rows::two_rows_with_one_key_stop_their_table(case("twice")).boxed(),
         rows::keys_change_and_tables_are_truncated(case("keys")).boxed(),
         rows::bad_rows_are_dead_letters(case("letters")).boxed(),
         rows::a_bad_row_stops_a_strict_link(case("stops")).boxed(),

@@ -4,21 +4,15 @@ use super::shop::{Case, PRIVATE};
 
 pub async fn rows_move_and_collide(case: Case<'_>) {
     case.sql(0, "INSERT INTO @_0 (id) VALUES (1), (2), (3), (4), (5)").await;
-    case.sql(1, "INSERT INTO @_1 (id, n) VALUES (5, 1)").await;
     case.link("").await;
 
     // Row 1 moves by deletion and insertion, and row 2 in the opposite order. Row 3 begins to move, and stays.
     case.sql(0, "DELETE FROM @_0 WHERE id = 1").await;
     case.sql(1, "INSERT INTO @_0 (id, n) VALUES (1, 1), (2, 1), (3, 1)").await;
     case.sql(0, "BEGIN; INSERT INTO @_1 SELECT * FROM @_0 WHERE id = 4; DELETE FROM @_0 WHERE id = 4; COMMIT").await;
-    case.assert_equal().await;
-    assert_eq!(case.documents().await["eu-2"]["n"], 1, "the later row replaces the earlier one");
-    assert!(case.site.describe(&case.name)["collisions"].as_u64() > Some(0));
-    // The keys 2, 3 and 5 each hide a row.
-    case.assert_verified([3, 0, 0]);
-
+    case.site.described(&case.name, "the rows collide", |link| link["collisions"].as_u64() > Some(0)).await;
     case.sql(0, "DELETE FROM @_0 WHERE id IN (2, 5)").await;
-    case.sql(1, "DELETE FROM @_0 WHERE id = 3; DELETE FROM @_1 WHERE id = 5").await;
+    case.sql(1, "DELETE FROM @_0 WHERE id = 3").await;
     case.assert_equal().await;
     assert_eq!(case.keys().await, "eu-1 eu-2 eu-3 eu-4");
 
@@ -28,6 +22,39 @@ pub async fn rows_move_and_collide(case: Case<'_>) {
     case.sql(0, &format!("INSERT INTO @_0 (id, note) VALUES {large}; INSERT INTO @_1 (id, note) VALUES {small}")).await;
     case.sql(0, "DELETE FROM @_1 WHERE id >= 10").await;
     case.assert_equal().await;
+}
+
+pub async fn two_rows_with_one_key_stop_their_table(case: Case<'_>) {
+    let stops_at = async |key: &str| {
+        let words = format!("both have a row with the key '{key}'");
+        let has_stopped = |link: &serde_json::Value| link["copies"][0]["error"].to_string().contains(&words);
+        let link = case.site.described(&case.name, &words, has_stopped).await;
+        assert!(link["error"].to_string().contains("`{_from}`"), "{link}");
+        case.fails("link wait @ --timeout 1s", 4, "both have a row");
+    };
+
+    // The first copy does not end.
+    case.sql(0, "INSERT INTO @_0 (id) VALUES (1), (2)").await;
+    case.sql(1, "INSERT INTO @_1 (id) VALUES (2)").await;
+    case.site.create(&case.definition()).ok();
+    stops_at("eu-2").await;
+    case.fails("get @ eu-1", 4, "has not finished its first copy");
+    case.sql(0, "DELETE FROM @_0 WHERE id = 2").await;
+    case.assert_equal().await;
+
+    // A table that has been copied keeps its rows, also after another start.
+    case.sql(1, "INSERT INTO @_0 (id) VALUES (1)").await;
+    stops_at("eu-1").await;
+    case.sql(0, "INSERT INTO @_1 (id) VALUES (3)").await;
+    case.run("link resume @").ok();
+    stops_at("eu-1").await;
+    assert_eq!(case.keys().await, "eu-1 eu-2");
+
+    let file = format!("{}.toml", case.name);
+    case.site.write(&file, &case.definition().replace("{region}-{id}", "{_from}/{id}"));
+    case.run("link alter @.toml").ok();
+    case.site.wait(&case.name).ok();
+    assert_eq!(case.documents().await.len(), 4);
 }
 
 pub async fn keys_change_and_tables_are_truncated(case: Case<'_>) {

@@ -24,6 +24,8 @@ const SHARED: Range<u64> = 1_000_000..1_000_004;
 const HOT_ROWS: u64 = 4;
 /// Pause between two transactions of a writer.
 const PAUSE: Duration = Duration::from_millis(20);
+/// Each writer deletes its shared rows after this many transactions, because a lasting collision stops the table.
+const COLLIDING_TRANSACTIONS: u64 = 20;
 /// The note of the rows of transactions that are rolled back.
 const ABORTED: &str = "aborted";
 
@@ -33,6 +35,11 @@ pub async fn fill(case: &Case<'_>, rows: u64) {
         let values: Vec<String> = (0..rows).map(|row| format!("({})", id_of(server, table, row))).collect();
         case.sql(server, &format!("INSERT INTO @_{table} (id) VALUES {}", values.join(","))).await;
     }
+}
+
+/// The statements that end all collisions of one server's tables.
+pub fn delete_shared_rows(name: &str) -> String {
+    [0, 1].map(|table| format!("DELETE FROM {name}_{table} WHERE id >= {}", SHARED.start)).join("; ")
 }
 
 fn id_of(server: usize, table: u64, row: u64) -> u64 {
@@ -89,7 +96,11 @@ impl Writer {
                 session = admin.session().await;
                 continue;
             };
-            match open.try_query(&self.transaction()).await {
+            let mut statements = self.transaction();
+            if count.borrow().is_multiple_of(COLLIDING_TRANSACTIONS) {
+                statements = format!("{}; {statements}", delete_shared_rows(&self.name));
+            }
+            match open.try_query(&statements).await {
                 Ok(_) => count.send_modify(|count| *count += 1),
                 Err(error) => {
                     println!("  a writer of {} connects again: {error:.100}", self.name);
