@@ -26,7 +26,7 @@ WAIT_SECONDS_MAX = 600
 
 def create(store: Store, table: str, view: str, shards: int, **settings: object) -> None:
     """Creates the view `TABLE_VIEW`."""
-    definition: dict[str, object] = {"name": f"{table}_{view}", "shards": shards, **settings}
+    definition: dict[str, object] = {"name": f"{table}_{view}", "shards": shards, "whole_transactions": False, **settings}
     if view in REKEYED:
         partition, order = REKEYED[view]
         source = {"where": IS_ORDER, "partition_by": partition, "order_by": [order], "include": FIELDS}

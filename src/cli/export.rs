@@ -12,8 +12,7 @@
 //! checkpoint next to it, with the length of the file and the scan cursor. A resumed export first truncates the file to
 //! that length, so no row is written twice. A gzipped file consists of several gzip members, one for each checkpoint.
 //!
-//! Without `--as-of`, each page shows the newest state, so rows written during the export may or may not be included.
-//! With `--as-of`, all pages show the same point in time, which must be within the history window.
+//! The cursor carries the snapshot of the first page, so the file shows one moment, also after it was resumed.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, BufWriter, IsTerminal, Write};
@@ -25,8 +24,8 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use indicatif::ProgressBar;
 use trivet_base::fingerprint::FingerprintText;
-use trivet_base::types::{ReadLevel, Row, ScanBounds, Timestamp};
-use trivet_client::bulk::PageReader;
+use trivet_base::types::{ReadLevel, Reason, Row, ScanBounds, ScanRequest, Timestamp};
+use trivet_client::Table;
 
 use super::checkpoint::Checkpoint;
 use super::{export_fields, render};
@@ -48,7 +47,7 @@ enum ExportFormat {
     Csv,
 }
 
-/// Writes all rows of a table to a file or to the standard output.
+/// Writes all rows of a table, as they are at one moment, to a file or to the standard output.
 ///
 /// Only you may read FILE. If its name ends in .gz, it is gzipped. If an export to a file is interrupted, run the same
 /// command again to continue it.
@@ -116,10 +115,10 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     };
     bar.enable_steady_tick(Duration::from_millis(200));
 
-    let reader = PageReader::new(client.table(&*args.table).at(level)).within(bounds).rows_max(PAGE_ROWS);
+    let table = client.table(&*args.table).at(level);
     let mut sink = ExportSink::open(&args, &layout)?;
     // Only the rows reveal whether the file needs the column `expires`, so the export may have to start again.
-    while !write_rows(&reader, &layout, &mut sink, &bar).await? {
+    while !write_rows(&table, &bounds, &layout, &mut sink, &bar).await? {
         sink = sink.restart_with_expires(&args, &layout)?;
     }
     bar.finish_and_clear();
@@ -138,11 +137,29 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 
 /// Writes all remaining rows. Returns false if the file must be written again from the beginning, because it needs the
 /// column `expires`.
-async fn write_rows(reader: &PageReader, layout: &Layout, sink: &mut ExportSink, bar: &ProgressBar) -> Ended<bool> {
+async fn write_rows(
+    table: &Table,
+    bounds: &ScanBounds,
+    layout: &Layout,
+    sink: &mut ExportSink,
+    bar: &ProgressBar,
+) -> Ended<bool> {
     let mut lacks_header = sink.cursor.is_none();
     let mut pages = 0;
-    loop {
-        let (rows, next) = reader.page(sink.cursor.take()).await?;
+
+    let cursor = sink.cursor.take();
+    let is_resumed = cursor.is_some();
+    let mut scan =
+        table.scan_with(ScanRequest { bounds: bounds.clone(), cursor, rows_max: PAGE_ROWS, ..Default::default() });
+    let explain = |error: trivet_base::types::Error| match error.reason {
+        Reason::HistoryTrimmed if is_resumed => {
+            Stop::error("the state that this export has begun to write has left the history: --force starts again")
+        }
+        _ => error.into(),
+    };
+
+    while let Some(page) = scan.next_page().await.map_err(explain)? {
+        let rows = page.body.rows;
 
         // Rows with a time to live need the column `expires`. After the header, only a file can start again to get it.
         let has_whole_rows = layout.format == ExportFormat::Csv && layout.fields.is_empty();
@@ -171,12 +188,11 @@ async fn write_rows(reader: &PageReader, layout: &Layout, sink: &mut ExportSink,
         sink.write(&text)?;
         bar.set_message(text::count(sink.rows, "row"));
 
-        let Some(cursor) = next else { break };
+        let Some(cursor) = page.body.cursor else { break };
         pages += 1;
         if !lacks_header && pages % PAGES_PER_CHECKPOINT == 0 {
             sink.save(&cursor)?;
         }
-        sink.cursor = Some(cursor);
     }
 
     if lacks_header {

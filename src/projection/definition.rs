@@ -50,10 +50,11 @@ pub struct Definition {
     /// The order of the groups within a partition, by values of their rows. Only with `group_by`.
     #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "one_or_more")]
     pub order_by: Vec<OrderBy>,
-    /// Whether the view advances from snapshot to snapshot. Parsing sets it for each view that needs it.
+    /// Whether the view advances from snapshot to snapshot. Parsing sets it for each view that needs it. `None` leaves
+    /// the choice to the cluster.
     // `ViewDescriptor::has_cuts` relies on this being the last field.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub whole_transactions: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub whole_transactions: Option<bool>,
 }
 
 /// Kinds of view rows.
@@ -125,9 +126,16 @@ impl Definition {
             definition.sources.iter_mut().for_each(Source::sort_joins);
         }
         // Set this before the checks, because a view with cuts has further rules.
-        definition.whole_transactions |= definition.has_steps() || definition.has_fetches();
+        if definition.has_steps() || definition.has_fetches() {
+            definition.whole_transactions = Some(true);
+        }
         definition.check()?;
         Ok(definition)
+    }
+
+    /// Whether the view has cuts, whatever the cluster would choose.
+    pub fn demands_cuts(&self) -> bool {
+        self.whole_transactions == Some(true)
     }
 
     /// The canonical form, which the catalog stores: JSON on one line.

@@ -94,7 +94,7 @@ impl Definition {
             sources: vec![source],
             aggregates: serde_json::Map::new(),
             order_by: Vec::new(),
-            whole_transactions: false,
+            whole_transactions: None,
             ..self.clone()
         })
     }

@@ -50,14 +50,14 @@ impl OwnerPath {
         OwnerPath(if level >= Level::SQL_RESULTS { format!("{BY_VALUE}{owner}") } else { owner.to_owned() })
     }
 
-    /// The owner with which a view is local. `None` if one document can have rows under other tags, or if the view has
-    /// cuts or several sources.
+    /// The owner with which a view is local. `None` if one document can have rows under other tags, or if the view demands
+    /// cuts or has several sources.
     pub fn of_view(definition: &Definition) -> Option<OwnerPath> {
         let [source] = &definition.sources[..] else { return None };
         let path = source.partition_by.as_str();
 
         let is_computed = path.split('.').next().is_some_and(|name| source.fields.contains_key(name));
-        let is_plain = source.has_plain_tag() && !is_computed && !definition.whole_transactions;
+        let is_plain = source.has_plain_tag() && !is_computed && !definition.demands_cuts();
         OwnerPath::parse(path).ok().filter(|_| is_plain)
     }
 

@@ -20,7 +20,9 @@ impl Definition {
     #[doc(hidden)]
     pub fn for_edition(mut self, edition: Edition) -> types::Result<Definition> {
         // Parsing takes some formulas for the names of fields (see `Measure`), and then misses their steps.
-        self.whole_transactions |= self.has_formulas();
+        if self.has_formulas() {
+            self.whole_transactions = Some(true);
+        }
         self.check_cuts()?;
         self.with_time_zones(edition)
     }

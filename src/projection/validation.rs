@@ -71,7 +71,7 @@ impl Definition {
     }
 
     pub(crate) fn check_cuts(&self) -> Result<()> {
-        if self.whole_transactions && self.on_bad_document == BadDocuments::Stop {
+        if self.demands_cuts() && self.on_bad_document == BadDocuments::Stop {
             return Err(Error::invalid(
                 "this view shows whole transactions, so the correction of a bad document would wait behind it: remove \
                  on_bad_document = \"stop\"",

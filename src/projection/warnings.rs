@@ -115,7 +115,7 @@ impl Definition {
                 time_zones: _,
             } = it;
             // Only the stored form of a definition is sure to have the cuts that its formulas need.
-            let whole_transactions = *whole_transactions || it.has_formulas();
+            let whole_transactions = if it.has_formulas() { Some(true) } else { *whole_transactions };
             json!({
                 "kind": kind, "on_bad_document": on_bad_document, "sources": sources, "aggregates": aggregates,
                 "order_by": order_by, "whole_transactions": whole_transactions,

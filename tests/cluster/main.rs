@@ -96,6 +96,7 @@ mod self_checks;
 mod settings;
 mod shoppers;
 mod sick_nodes;
+mod snapshots;
 mod splits;
 mod spread;
 mod stored_bytes;

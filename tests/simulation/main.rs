@@ -29,6 +29,7 @@ mod flood;
 mod follow;
 mod invariants;
 mod links;
+mod money;
 mod names;
 mod nemesis;
 mod network;

@@ -19,7 +19,7 @@ use super::network::{LinkOptions, links_between};
 use super::plan::{Fault, Plan};
 use super::run::{Report, replica_states};
 use super::workload::TABLE;
-use super::{cuts, links, names, shop, transactions, views, zones};
+use super::{cuts, links, money, names, shop, transactions, views, zones};
 
 /// Interval between two checks of the invariants.
 const LOOK_EVERY: Duration = Duration::from_millis(25);
@@ -451,6 +451,7 @@ impl Nemesis {
             _ if self.plan.link.is_some() => *self.random.pick(&links::TABLES),
             _ if self.plan.shop.is_some() => *self.random.pick(&shop::TABLES),
             _ if self.plan.names.is_some() => names::CARTS,
+            _ if self.plan.money => *self.random.pick(&money::TABLES),
             (Some(plan), _) if self.random.per_mille(plan.share_per_mille) => *self.random.pick(&transactions::TABLES),
             (_, Some(plan)) if self.random.per_mille(500) => *self.random.pick(&plan.tables()),
             _ => TABLE,

@@ -176,6 +176,8 @@ pub struct Plan {
     pub link: Option<LinkPlan>,
     /// The calls beside changes of names; `None` if no name changes hands.
     pub names: Option<NameCalls>,
+    /// Whether clients move money and read its totals.
+    pub money: bool,
     /// The plan for a shop, which replaces all other workloads; `None` if the run has none.
     pub shop: Option<ShopPlan>,
     /// The plan for views with cuts, which replaces all other workloads; `None` if the run has none.
@@ -248,6 +250,7 @@ impl Plan {
             transactions: TransactionPlan::draw(&mut of_transactions),
             link: None,
             names: None,
+            money: false,
             shop: None,
             cuts: None,
             owners: None,

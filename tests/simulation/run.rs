@@ -22,6 +22,7 @@ use super::flood;
 use super::follow::Follower;
 use super::invariants::{self, Watch};
 use super::links::stage::Linking;
+use super::money::{self, Banking};
 use super::names::{self, Renaming};
 use super::nemesis::{DRAINS_ENDED_EVERY, Nemesis};
 use super::network::Network;
@@ -239,6 +240,7 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
         plan.transactions.as_ref().map(|plan| Transacting::begin(seed, plan, &clients, connections, &stop, report));
     let renaming =
         plan.names.map(|calls| Renaming::begin(seed, (calls, plan.storm), &clients, connections, &stop, report));
+    let banking = plan.money.then(|| Banking::begin(seed, &clients, &stop, report));
 
     let flood = plan.flood.clone();
     let flood = flood.map(|flood| flood::begin(flood, &cluster.network, cluster.addresses(), report.clone()));
@@ -291,6 +293,17 @@ async fn phases(seed: u64, plan: Plan, report: &Report) -> Result<(), String> {
     }
     if let Some(renaming) = renaming {
         renaming.finish(&clients[0].1).await?;
+    }
+    if let Some(banking) = banking {
+        let client = clients[0].1.clone();
+        let finished = clients[0].0.spawn(async move { banking.finish(&client).await });
+        while !finished.is_finished() {
+            nemesis.pass(&mut cluster, &mut watch, Duration::from_millis(100)).await;
+            if !report.goes_on() {
+                return Ok(());
+            }
+        }
+        finished.await.map_err(|error| error.to_string())??;
     }
     if let Some(queueing) = queueing {
         queueing.finish(&clients[0].1, report).await?;
@@ -390,6 +403,7 @@ async fn form(
     let (nodes, shards, read_replicas) = (plan.nodes, plan.shards, plan.read_replicas);
     let (views, transactions, skew_ms) = (plan.views.clone(), plan.transactions.clone(), plan.skew_ms);
     let changes_names = plan.names.is_some();
+    let moves_money = plan.money;
     let reporting = report.clone();
     let formed = forming.spawn(async move {
         for (scope, task) in tasks {
@@ -430,6 +444,9 @@ async fn form(
         }
         if changes_names {
             names::create(&client).await?;
+        }
+        if moves_money {
+            money::create(&client).await?;
         }
         Ok(clients)
     });

@@ -57,6 +57,10 @@ pub enum Scenario {
     Owners,
     /// A table with an owner runs with hardly any faults.
     CalmOwners,
+    /// Money moves under the drawn faults, and the shards share one carrier.
+    MoneyInOneGroup,
+    /// Money moves under the drawn faults and with splits, merges and moves. Each shard has its own group.
+    MoneyInThreeGroups,
 }
 
 impl Scenario {
@@ -76,6 +80,8 @@ impl Scenario {
             Scenario::CalmCuts => "calm-cuts",
             Scenario::Owners => "owners",
             Scenario::CalmOwners => "calm-owners",
+            Scenario::MoneyInOneGroup => "money-in-one-group",
+            Scenario::MoneyInThreeGroups => "money-in-three-groups",
         }
     }
 
@@ -94,6 +100,8 @@ impl Scenario {
             Scenario::CalmCuts,
             Scenario::Owners,
             Scenario::CalmOwners,
+            Scenario::MoneyInOneGroup,
+            Scenario::MoneyInThreeGroups,
         ]);
         all.find(|scenario| scenario.name() == name)
     }
@@ -169,6 +177,12 @@ impl Scenario {
             Scenario::CalmOwners => {
                 let owners = OwnerPlan { writes: WriteKind::ALL.to_vec(), ..OwnerPlan::simple() };
                 Plan { storm: ms(3_000), ..plan.slow_views(owners) }
+            }
+            Scenario::MoneyInOneGroup => Plan { gather_after: Some(ms(20)), ..plan.money(drawn) },
+            Scenario::MoneyInThreeGroups => {
+                let mut plan = Plan { gather_after: None, ..plan.money(drawn) };
+                plan.faults.extend([Fault::Split, Fault::Merge, Fault::Move]);
+                plan
             }
             // With equal latencies, both other replicas vote before the candidate can win.
             Scenario::LostFirstCandidate => plan.faults(&[Fault::WipeFirstCandidate]).latency_ms(10, 10).sync_ms(0),
@@ -487,6 +501,14 @@ impl Plan {
             far_jumps: false,
         };
         Plan { transactions: Some(transactions), think: ms(1_000), skew_ms: 0, ..self }
+    }
+
+    /// Transfers under the faults of another plan. The clients of the main table make few calls.
+    fn money(self, drawn: Plan) -> Plan {
+        let plan = Plan { money: true, clients: 3, think: ms(1_000), storm: ms(8_000), jump_ms: 2_000, ..self };
+        let mut plan = plan.fast().faults_of(drawn).every_ms(500, 2_000).lasting_ms(50, 1_000);
+        plan.faults.retain(|fault| ![Fault::Void, Fault::Regroup].contains(fault));
+        plan
     }
 
     /// Changes of names. The clients of the main table make few calls.

@@ -14,7 +14,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet_base::keyspace::{Layout, ScanCursor};
+use trivet_base::keyspace::{CursorCut, Layout, ScanCursor};
 use trivet_base::runtime::{Clock, sleep};
 use trivet_base::types::{
     Answer, Error, Page, Partitioning, ReadLevel, Request, Response, Result, ScanBounds, ScanRequest, ShardId, TableId,
@@ -34,7 +34,7 @@ const PAGE_TRIES: usize = 4;
 /// One page of a scan.
 #[derive(Clone, Debug)]
 pub struct Leaf {
-    /// When the page was requested.
+    /// When the page was requested, or the first page of its snapshot.
     pub from: u64,
     /// The page's rows.
     pub found: Done<Vec<(Bytes, Versioned)>>,
@@ -76,7 +76,9 @@ impl Worker {
                 level,
                 ..ScanRequest::default()
             };
-            let from = self.report.micros();
+            let has_snapshot = cursor.as_deref().and_then(CursorCut::in_cursor).is_some();
+            let earlier = walking.pages.last().filter(|_| has_snapshot);
+            let from = earlier.map_or(self.report.micros(), |page| page.from);
             let Some(page) = self.page(table, request).await else {
                 return self.report.count("failed scans of the whole table");
             };

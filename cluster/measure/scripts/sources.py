@@ -163,7 +163,7 @@ class Site:
     def age_with_cuts(self) -> None:
         self.age("whole_transactions = true\n")
 
-    def age(self, view_options: str = "") -> None:
+    def age(self, view_options: str = "whole_transactions = false\n") -> None:
         rows = max(TRANSACTION_ROWS, min(self.wanted.rows, CHANGED_ROWS_MAX))
         view = 'name = "by_user"\nkind = "rekeyed"\nshards = 3\n[[sources]]\ntable = "aged"\npartition_by = "user_id"\n'
         ages: dict[str, list[float]] = {"table": [], "view": []}

@@ -14,6 +14,8 @@ const FORMAT: u8 = 1;
 const FINGERPRINTED_BYTES_USUAL: usize = 128;
 /// Begins a [`CursorCut`]. No encoded key contains these bytes.
 const CUT_MARK: &[u8] = b"\0\0cut\0\0";
+/// Begins the optional first part of a [`CursorCut`]. No encoded key contains these bytes.
+const BEGAN_MARK: &[u8] = b"\0\0began\0\0";
 /// Begins a [`CursorEvidence`]. No encoded key contains these bytes.
 const EVIDENCE_MARK: &[u8] = b"\0\0seen\0\0";
 
@@ -71,13 +73,17 @@ impl ScanCursor {
     }
 }
 
-/// The cut at which the scan of a view continues. It follows the key, so clients can route by the cursor.
+/// The version at which a scan continues: a snapshot, or the cut of a view or mirror. It follows the key, so clients can
+/// route by the cursor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CursorCut {
     /// The version of the first page.
     pub version: Timestamp,
     /// The time from which the source age of that page counts, in milliseconds since 1970.
     pub source_complete_ms: Option<u64>,
+    /// Only for a snapshot: when the scan began. Its version is that of the last write, which can be much earlier, so
+    /// this time decides which rows have expired.
+    pub began_ms: Option<u64>,
 }
 
 impl CursorCut {
@@ -90,17 +96,31 @@ impl CursorCut {
     /// Adds the cut to an encoded cursor without one.
     pub fn add_to(self, cursor: &[u8]) -> Bytes {
         let complete_ms = self.source_complete_ms.unwrap_or(0);
-        extended(cursor, &[CUT_MARK, &self.version.0.to_be_bytes(), &complete_ms.to_be_bytes()])
+        let began = self.began_ms.map(|ms| [BEGAN_MARK, &ms.to_be_bytes()].concat()).unwrap_or_default();
+        extended(cursor, &[&began, CUT_MARK, &self.version.0.to_be_bytes(), &complete_ms.to_be_bytes()])
+    }
+
+    /// The same position without a cut. A scan continues there with the newest rows, however late.
+    pub fn remove_from(cursor: Bytes) -> Bytes {
+        let rest = cursor.split_last_chunk::<4>().and_then(|(body, _checksum)| CursorCut::split_off(body));
+        match rest {
+            Some((rest, _)) => [rest, &crc32fast::hash(rest).to_be_bytes()].concat().into(),
+            None => cursor,
+        }
     }
 
     fn split_off(body: &[u8]) -> Option<(&[u8], CursorCut)> {
         let (body, complete_ms) = body.split_last_chunk()?;
         let (body, version) = body.split_last_chunk()?;
+        let body = body.strip_suffix(CUT_MARK)?;
+        let began = body.split_last_chunk().and_then(|(body, ms)| Some((body.strip_suffix(BEGAN_MARK)?, *ms)));
+
         let cut = CursorCut {
             version: Timestamp(u64::from_be_bytes(*version)),
             source_complete_ms: Some(u64::from_be_bytes(*complete_ms)).filter(|&ms| ms > 0),
+            began_ms: began.map(|(_, ms)| u64::from_be_bytes(ms)),
         };
-        Some((body.strip_suffix(CUT_MARK)?, cut))
+        Some((began.map_or(body, |(body, _)| body), cut))
     }
 }
 
@@ -229,9 +249,12 @@ mod tests {
         let plain = cursor.encode(&layout(), &ScanBounds::All, true);
         assert_eq!(CursorEvidence::in_cursor(&plain, &tests), None);
 
-        let cut = CursorCut { version: Timestamp(9), source_complete_ms: None };
+        let cut = CursorCut { version: Timestamp(9), source_complete_ms: None, began_ms: None };
+        let snapshot = CursorCut { began_ms: Some(12), ..cut };
         let doubting = CursorEvidence::new(&tests, [7; 16]).add_to(&plain);
-        for (bytes, cut) in [(cut.add_to(&doubting), Some(cut)), (doubting, None)] {
+        for cut in [Some(cut), Some(snapshot), None] {
+            let bytes = cut.map_or(doubting.clone(), |cut| cut.add_to(&doubting));
+            assert_eq!(CursorCut::remove_from(bytes.clone()), doubting);
             assert_eq!(ScanCursor::decode(&bytes, &layout(), &ScanBounds::All, true).as_ref(), Ok(&cursor));
             assert_eq!(CursorCut::in_cursor(&bytes), cut);
             assert_eq!(CursorEvidence::in_cursor(&bytes, &tests), Some([7; 16]));

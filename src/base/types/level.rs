@@ -25,6 +25,8 @@ impl Level {
     pub const RESTORED_LINKS: Level = Level(6);
     /// From this level on, a table that joins a link answers only after its first copy.
     pub const FIRST_COPIES: Level = Level(6);
+    /// From this level on, all pages of a linearizable scan read one snapshot.
+    pub const SCAN_SNAPSHOTS: Level = Level(6);
     /// The level of the previous release, and the oldest one at which this build serves.
     pub const PREVIOUS: Level = Level(5);
     /// The newest level that this build knows. New clusters begin with it.
@@ -43,7 +45,9 @@ impl Level {
     /// What the level makes possible. `None` unless `trivet cluster upgrade` of this build can raise a cluster to it.
     pub fn enables(self) -> Option<&'static str> {
         match self {
-            Level::SQL_RESULTS => Some("views give the results of SQL; the cluster rebuilds those that can change"),
+            Level::SQL_RESULTS => {
+                Some("views give the results of SQL and show whole transactions; the cluster rebuilds them")
+            }
             _ => None,
         }
     }

@@ -125,6 +125,9 @@ pub struct ViewDescriptor {
     /// The state of the view's migration to a newer edition, if it has had one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub migration: Option<Migration>,
+    /// Whether the view has cuts by default, although its definition does not ask for them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub default_cuts: bool,
 }
 
 impl ViewDescriptor {
@@ -140,7 +143,7 @@ impl ViewDescriptor {
 
     /// Whether the view advances from one snapshot of its tables to the next. Each read asks this, so it does not parse.
     pub fn has_cuts(&self) -> bool {
-        self.definition.ends_with(r#","whole_transactions":true}"#)
+        self.default_cuts || self.definition.ends_with(r#","whole_transactions":true}"#)
     }
 }
 

@@ -19,7 +19,7 @@ pub fn warning(view: &Definition, links: &BTreeMap<String, Link>) -> Option<Stri
         }
     }
 
-    (view.whole_transactions && feeding.len() > 1).then(|| {
+    (view.whole_transactions != Some(false) && feeding.len() > 1).then(|| {
         format!(
             "the view {} can show a transaction in parts, because its tables come through different links ({}): give \
              one link all tables that a transaction changes together",
@@ -32,7 +32,7 @@ pub fn warning(view: &Definition, links: &BTreeMap<String, Link>) -> Option<Stri
 /// The warning about a definition with the cluster's links. `None` also if the caller cannot read them.
 pub async fn find(client: &Client, definition: &str) -> Option<String> {
     let view = Definition::parse_without_expressions(definition).ok()?;
-    if !view.whole_transactions || view.source_tables().len() < 2 {
+    if view.whole_transactions == Some(false) || view.source_tables().len() < 2 {
         return None;
     }
 
@@ -60,7 +60,7 @@ mod tests {
         let view = |rest: &str| Definition::parse(&format!("name = 'v'\nkind = 'rekeyed'\n{}{rest}", source("a")));
         let joined = view("join.b = { table = 'b', on = { id = 'id' } }").unwrap();
         let mut uncut = joined.clone();
-        uncut.whole_transactions = false;
+        uncut.whole_transactions = Some(false);
 
         let entry = |table: &str| format!("tables.{table} = {{ from = 's.{table}', key = '{{id}}' }}\n");
         let link = |name: &str, entries: &str| format!("[{name}]\nfrom.connections = ['db']\n{entries}");

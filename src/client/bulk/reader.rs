@@ -5,7 +5,7 @@
 //! every request.
 
 use bytes::Bytes;
-use trivet_base::keyspace::{Layout, ScanCursor};
+use trivet_base::keyspace::{CursorCut, Layout, ScanCursor};
 use trivet_base::types::{Error, ReadLevel, Reason, Result, Row, ScanBounds, ScanRequest, TableId, Timestamp};
 
 use crate::Table;
@@ -25,7 +25,8 @@ pub fn is_table_replaced(error: &Error) -> bool {
     matches!(error.reason, Reason::InvalidCursor | Reason::UnknownTable)
 }
 
-/// Reads a table from its start, or from a cursor that the caller has stored.
+/// Reads a table from its start, or from a cursor that the caller has stored. Its cursors never expire, because each
+/// page is read at the level of the handle, without a snapshot.
 #[derive(Clone)]
 pub struct PageReader {
     handle: Table,
@@ -56,7 +57,7 @@ impl PageReader {
         let request =
             ScanRequest { bounds: self.bounds.clone(), cursor, rows_max: self.rows_max, ..ScanRequest::default() };
         let page = self.handle.scan_with(request).next_page().await?.expect("a new scan has a page").body;
-        Ok((page.rows, page.cursor))
+        Ok((page.rows, page.cursor.map(CursorCut::remove_from)))
     }
 }
 

@@ -23,6 +23,7 @@ use bytes::Bytes;
 use futures::stream::{self, StreamExt, TryStreamExt};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
+use trivet_base::keyspace::CursorCut;
 use trivet_base::types::{
     Action, Answer, Condition, Error, Operation, Outcome, Reason, Result, Row, ScanRequest, Test, Timestamp,
     Transaction, Write,
@@ -196,7 +197,8 @@ impl Orders {
                 }
             }
 
-            cursor = page.cursor;
+            // A move needs the newest version of its order.
+            cursor = page.cursor.map(CursorCut::remove_from);
             if cursor.is_none() || done.order_ids.len() >= limit || done.examined >= EXAMINED_MAX {
                 done.page_token = cursor.map(|cursor| page_token::encode(&fixed_params, &cursor));
                 return Ok(Answer { header, body: done });

@@ -14,6 +14,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use serde::Deserialize;
 use serde_json::value::RawValue;
+use trivet_base::keyspace::CursorCut;
 use trivet_base::types::{
     Answer, Error, Header, Lookup, ReadLevel, Reason, Result, Row, ScanBounds, ScanRequest, Timestamp, Versioned,
 };
@@ -282,6 +283,8 @@ impl Orders {
             }
         }
 
+        // The token of a list stays valid however long the user looks at the page.
+        let cursor = cursor.map(CursorCut::remove_from);
         listed.finish(cursor.map(|cursor| page_token::encode(&fixed_params, &cursor)));
         let header = first.ok_or_else(|| Error::internal("a list was made without reading a page"))?;
         Ok(Answer { header, body: listed })

@@ -2,7 +2,7 @@
 //!
 //! Each page comes from one shard. Its cursor says where the next page starts, possibly in another shard. The cursor is
 //! the only state of a scan. So another process can continue the scan, and splits or failovers between two pages do not
-//! affect it.
+//! affect it. It also carries the snapshot at which all pages of a linearizable scan are read.
 
 use futures::{Stream, TryStreamExt, stream};
 use trivet_base::types::{Answer, Error, FieldTest, Page, ReadLevel, Reason, Result, Row, ScanRequest};

@@ -86,5 +86,5 @@ fn is_local(directory: &Directory, view: TableId) -> bool {
     let Some(view) = directory.descriptor(view).and_then(|table| table.view.as_ref()) else { return false };
     let source = view.sources.first().filter(|source| directory.fed_by(**source).is_none());
     let owner = source.and_then(|source| directory.locality(*source)?.owner.as_ref());
-    owner.is_some_and(|owner| owner_path_of(view).as_ref() == Some(owner))
+    !view.has_cuts() && owner.is_some_and(|owner| owner_path_of(view).as_ref() == Some(owner))
 }

@@ -80,7 +80,7 @@ pub fn check_owner_can_end(node: &Node, name: &str, change: &LocalityChange) -> 
 /// The views of a table that an owner can make local, each with the path of that owner.
 pub fn views_by_owner(directory: &Directory, table: TableId) -> impl Iterator<Item = (&TableDescriptor, String)> {
     directory.tables().filter_map(move |entry| {
-        let view = entry.descriptor.view.as_ref().filter(|view| view.sources == [table])?;
+        let view = entry.descriptor.view.as_ref().filter(|view| view.sources == [table] && !view.is_automatic())?;
         Some((&entry.descriptor, owners::owner_path_of(view)?))
     })
 }
@@ -138,6 +138,7 @@ async fn describe(node: &Node, name: &str) -> Result<Locality> {
     for (view, path) in views_by_owner(&directory, id) {
         if row.owner == Some(path) && [id, view.id].contains(&named.descriptor.id) {
             locality.suitable_views.push(view.name.clone());
+            locality.settled &= locality.resting || !view.has_cuts();
             if status.as_ref().is_some_and(|status| status.local_views.contains(&view.id)) {
                 locality.local_views.push(view.name.clone());
             }

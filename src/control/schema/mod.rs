@@ -2,6 +2,7 @@
 
 pub mod alter;
 mod declared;
+mod default_cuts;
 pub mod documents;
 pub mod holds;
 pub mod locality;

@@ -27,6 +27,7 @@ use crate::nodes::arrivals::arrivals;
 use crate::nodes::recovery::is_given_up;
 use crate::placement::{self, Candidate};
 use crate::requests::{CHANGE_TIMEOUT, ask_leader, report_within};
+use crate::schema::default_cuts;
 use crate::schema::locality::check_change;
 use crate::sharding::copies;
 use crate::sharding::copies::ADD_A_NODE;
@@ -348,6 +349,7 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
         let history_ms = request.history_ms.or(former.map(|former| former.history_ms));
         let hosts = Hosts::choose(living, draining, silent, replication, request.read_replicas)?;
 
+        let view = request.view(directory, former.map(|former| former.id))?;
         let new = change::NewTable {
             name: request.new_name(),
             partitioning: request.partitioning.clone(),
@@ -363,7 +365,10 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
             read_replica_zone: request.read_replica_zone.clone(),
             history_ms: history_ms.unwrap_or(HISTORY_MS_DEFAULT),
             default_ttl_ms: request.default_ttl_ms.or(former.and_then(|former| former.default_ttl_ms)),
-            view: request.view(directory, former.map(|former| former.id))?,
+            view: view.map(|view| ViewDescriptor {
+                default_cuts: default_cuts::desired(directory, &view, view.edition),
+                ..view
+            }),
             empties: request.empties || request.supersedes(directory),
         };
 

@@ -218,7 +218,10 @@ where
 {
     let mut cursor = None;
     while rows_left > 0 && node.clock().now() < until {
-        let scan = Request::Scan(ScanRequest { cursor, rows_max: rows_left.min(SAMPLE_ROWS), ..Default::default() });
+        // A sample needs fresh pages, but no snapshot, which would write to the log of each shard.
+        let level = ReadLevel::MaxAge(Duration::ZERO);
+        let rows_max = rows_left.min(SAMPLE_ROWS);
+        let scan = Request::Scan(ScanRequest { cursor, rows_max, level, ..Default::default() });
         let Some(Response::Page(page)) = execute(node, table, scan, until).await else { break };
         let rows = page.body.rows;
         rows_left = rows_left.saturating_sub(rows.len());

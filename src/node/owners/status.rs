@@ -50,7 +50,8 @@ pub(super) fn desired_path(directory: &Directory, table: TableId) -> Option<Owne
 pub(super) fn desired_views(directory: &Directory, table: TableId) -> LocalViews {
     let Some(path) = owner_in_force(directory, table) else { return LocalViews::new() };
     let is_suitable = |view: &ViewDescriptor| {
-        view.sources == [table] && view.ready && view.is_maintained() && owner_path_of(view).as_deref() == Some(path)
+        let has_workers = view.ready && view.is_maintained() && !view.has_cuts();
+        view.sources == [table] && has_workers && owner_path_of(view).as_deref() == Some(path)
     };
 
     let views = directory.tables().map(|entry| &entry.descriptor);

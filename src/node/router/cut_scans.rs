@@ -1,10 +1,9 @@
-//! Keeps all pages of a scan at one cut of its view. The key of a ranked group moves with its totals, so pages of
-//! different cuts would skip or repeat it.
+//! Keeps all pages of a scan at one cut of its view or mirror. Pages of different cuts could show a part of a
+//! transaction. They would also skip or repeat a ranked group, whose key moves with its totals.
 //!
 //! The level of the read chooses the cut of the first page, and the cursor carries it. Later pages state no age.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::CursorCut;
@@ -12,10 +11,22 @@ use trivet_base::types::{Error, ReadLevel, Reason, Request, Response, Result};
 
 use super::entry_point::Router;
 use super::routing::Context;
+use super::snapshots::{source_age_since, source_complete_ms};
 use super::view_cuts::outlived_history;
 
 impl Router {
-    /// Answers a client's request for a page of a view with cuts.
+    /// Whether a scan comes from a client, and reads a view with cuts or a table of a mirror.
+    pub(super) fn scans_at_cuts(&self, entry: &TableEntry, request: &Request, context: &Context) -> bool {
+        let is_copy = || {
+            entry.descriptor.view.is_none()
+                && self.depends_on_role(entry, request, context)
+                && self.member.directory().passive_mirror().is_some()
+                && !matches!(request.level(), Some(ReadLevel::AsOf(_)))
+        };
+        !context.forwarded && (entry.descriptor.has_cuts() || is_copy())
+    }
+
+    /// Answers a request for a page that [`Router::scans_at_cuts`] accepts.
     pub(super) async fn scan_one_cut(
         &self,
         view: &Arc<TableEntry>,
@@ -41,21 +52,26 @@ impl Router {
         };
         // After skipped rows, even a first page reads as of its cut. Its reader can only wait for a newer one.
         let mut response = read.map_err(|error| match error.reason {
-            Reason::HistoryTrimmed if !names_version => Error::new(Reason::ViewBehind, outlived_history(view)),
+            Reason::HistoryTrimmed if !names_version && view.descriptor.has_cuts() => {
+                Error::new(Reason::ViewBehind, outlived_history(view))
+            }
             _ => error,
         })?;
         let Response::Page(page) = &mut response else { return Ok(response) };
 
         if let Some(cut) = carried {
-            let since = |complete_ms| Duration::from_millis(clock.wall_ms().saturating_sub(complete_ms) + 1);
-            page.header.source_age = cut.source_complete_ms.map(since);
+            page.header.source_age = source_age_since(cut, clock.wall_ms());
         }
 
         let cut = carried.unwrap_or(CursorCut {
             version: page.header.as_of,
-            source_complete_ms: page.header.source_age.map(|age| began_ms.saturating_sub(age.as_millis() as u64 + 1)),
+            source_complete_ms: source_complete_ms(began_ms, page.header.source_age),
+            began_ms: None,
         });
-        page.body.cursor = page.body.cursor.take().map(|cursor| cut.add_to(&cursor));
+        if let Some(cursor) = &mut page.body.cursor {
+            *cursor = cut.add_to(cursor);
+            self.keep_history(view, cut.version);
+        }
         Ok(response)
     }
 }

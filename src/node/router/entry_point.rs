@@ -45,6 +45,7 @@ use super::freshness::{Freshness, ReachedLevel};
 use super::metrics::RequestCounters;
 use super::names::AtFence;
 use super::routing::{Context, RoutePolicy, Routed, Routing};
+use super::scan_history::ScanPins;
 use super::source_age::{is_fed, learn_source_age, source_age};
 use super::view_formats::ViewFormats;
 use crate::membership::Member;
@@ -71,11 +72,12 @@ pub struct Router {
     unknown_tables: Mutex<HashMap<String, Instant>>,
     pub(super) catalog: Confirmations,
     pub(super) cuts: KnownCuts,
+    pub(super) scan_pins: ScanPins,
 }
 
 trivet_base::thread_safe!(
     Router: member, routing, freshness, limits, view_formats, fitness, transactions, requests, unknown_tables,
-    catalog, cuts, fetchers
+    catalog, cuts, fetchers, scan_pins
 );
 
 impl Router {
@@ -100,6 +102,7 @@ impl Router {
             view_formats: ViewFormats::default(),
             fetchers: Fetchers::default(),
             cuts: KnownCuts::default(),
+            scan_pins: ScanPins::default(),
         }
     }
 
@@ -163,7 +166,7 @@ impl Router {
 
         self.requests.counter_for(request).increment(1);
         let boxed = match request {
-            Request::Scan(_) if entry.descriptor.has_cuts() && !context.forwarded => {
+            Request::Scan(_) if self.scans_at_cuts(entry, request, &context) => {
                 self.scan_one_cut(entry, stored(), context).boxed()
             }
             _ if self.depends_on_role(entry, request, &context) => self.read_by_role(entry, stored(), context).boxed(),

@@ -17,7 +17,7 @@ use trivet_shard::Shard;
 use super::view_proofs::{Proof, sections};
 use super::view_state::{KnownView, ViewProofs};
 
-/// The owner with which a view would be local. `None` if no owner makes it local.
+/// The owner with which a view would be local, once it has no default cuts. `None` if no owner makes it local.
 pub fn owner_path_of(view: &ViewDescriptor) -> Option<String> {
     let definition = Definition::parse_without_expressions(&view.definition).ok()?;
     OwnerPath::of_view(&definition).map(|path| path.as_str().to_owned())
@@ -43,7 +43,7 @@ pub(super) struct OwnerRead<'a> {
 impl<'a> OwnerRead<'a> {
     /// `None` unless the view is partitioned by the owner of its source.
     pub fn new(directory: &Directory, entry: &TableEntry, known: &'a KnownView, owner: Slot) -> Option<OwnerRead<'a>> {
-        let descriptor = entry.descriptor.view.as_ref()?;
+        let descriptor = entry.descriptor.view.as_ref().filter(|view| !view.has_cuts())?;
         let source = directory.table(*descriptor.sources.first()?)?;
         let path = owner_in_force(directory, source.descriptor.id)?;
         if known.owner_path.get_or_init(|| owner_path_of(descriptor)).as_deref() != Some(path) {

@@ -12,6 +12,7 @@
 //! - `cached`: gets that a local leader answers together, from memory.
 //! - `budget`: limits the memory of reads of many keys.
 //! - `paging`: scans, page by page; `changes`: the changes of a table, page by page.
+//! - `snapshots`: one version for all pages of a scan; `scan_history`: keeps that version readable.
 //! - `lookup`: scans of a view that select rows by their values; `selection`: which rows a page shows;
 //!   `ordering`: its direction; `filtering`: its filter, with the refusals; `view_formats`: the keys and fields of each view.
 //! - `freshness`: the age of a replica of a view, and the wait until it is fresh enough for a read; `newest`: the
@@ -57,7 +58,9 @@ mod paging;
 mod roles;
 mod route_failures;
 mod routing;
+mod scan_history;
 mod selection;
+mod snapshots;
 mod source_age;
 mod source_cuts;
 mod source_versions;

@@ -1,7 +1,7 @@
 //! Serves one page of a scan: selects the next shard, requests its part of the range, and computes the cursor.
 //!
 //! A scan is a list of ranges of encoded keys ([`UnreadRanges`]), read from the front. Each page comes from a single
-//! shard, so that it shows a single point in time. The cursor names the first key that has not been read yet, and stays
+//! shard, and `snapshots` keeps all of them at one version. The cursor names the first key that has not been read yet, and stays
 //! valid when shards split, merge or move. A read that leaves no rows to show is skipped. When the [`PageSelection`]
 //! has used up its budget, the client receives an empty page with a cursor.
 
@@ -10,8 +10,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures::future::Either::{Left, Right};
 use trivet_base::catalog::TableEntry;
-use trivet_base::keyspace::{ScanCursor, SlotRange, scanned_in_view};
+use trivet_base::keyspace::{CursorCut, KeyRange, ScanCursor, SlotRange, scanned_in_view};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Wait, waiting};
 use trivet_base::types::{
@@ -24,6 +25,7 @@ use super::entry_point::{Router, mismatched, serves_sealed};
 use super::names::AtFence;
 use super::routing::{Context, RoutePolicy, Routed, copies_may_answer};
 use super::selection::PageSelection;
+use super::snapshots::ScanSnapshot;
 use super::source_age::learn_source_age;
 
 /// The lag that the router expects of a replica on a slow disk. Reads with a smaller maximum age go to the leader.
@@ -55,6 +57,12 @@ impl Router {
         let has_cuts = entry.descriptor.has_cuts();
         let mut entry = entry.clone();
 
+        let began = self.member.clock().now();
+        let mut snapshot = match unread.span() {
+            Some(span) => self.scan_snapshot(&entry, &scan, span, context).await?,
+            None => ScanSnapshot::None,
+        };
+
         while selection.has_budget() {
             let Some((shard, start, end)) = unread.next_in_one_shard(&entry) else { break };
             // A page shows a single point in time only if it comes from a single read.
@@ -62,6 +70,8 @@ impl Router {
 
             // A view with cuts stays at the cut of the first read.
             let level = header.as_ref().filter(|_| has_cuts).map_or(scan.level, |first| ReadLevel::AsOf(first.as_of));
+            let cut = snapshot.cut();
+            let level = cut.map_or(level, |cut| ReadLevel::AsOf(cut.version));
             let request = PageRequest {
                 start: start.clone(),
                 end: end.clone(),
@@ -73,11 +83,13 @@ impl Router {
             };
 
             let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
-                self.scan_replica(entry.clone(), shard, descriptor, request.clone(), is_stored, context)
+                self.scan_replica(entry.clone(), shard, descriptor, request.clone(), (is_stored, cut), context)
             };
             let (first, last) = if scan.reverse { (&end, &start) } else { (&start, &end) };
             let remote = || {
-                Request::Scan(ScanRequest { cursor: Some(selection.cursor_at(first.clone())), level, ..scan.clone() })
+                let cursor = selection.cursor_at(first.clone());
+                let cursor = cut.map(|cut| cut.add_to(&cursor)).unwrap_or(cursor);
+                Request::Scan(ScanRequest { cursor: Some(cursor), level, ..scan.clone() })
             };
 
             let policy = RoutePolicy {
@@ -93,27 +105,46 @@ impl Router {
                     if planted::is(Bug::ScanSkipsAtSplit) {
                         unread.advance_to(last.clone());
                     }
+                    if let ScanSnapshot::Open(keys) = &snapshot
+                        && entry.descriptor.view.is_none()
+                    {
+                        snapshot = Box::pin(self.choose_snapshot(&entry, keys.clone(), context)).await?;
+                    }
                     continue;
                 }
-                routed => routed?,
+                routed => routed.map_err(|error| snapshot.explain(&entry, error))?,
             };
 
-            let served = match routed {
+            let (read, rows) = match routed {
                 Routed::Here(served, shard) => {
                     if let Some(learning) = learn_source_age(&self.member, &served, shard.id, context.deadline) {
                         learning.await;
                     }
-                    header = Some(after_empty_pages(self.header(&served, &shard), header, has_cuts));
-                    served.body
+                    (self.header(&served, &shard), Left(served.body))
                 }
-                // The other node has built a complete page, including the cursor.
-                Routed::There(Response::Page(answer)) => {
-                    return Ok(Answer {
-                        header: after_empty_pages(answer.header, header, has_cuts),
-                        body: answer.body,
-                    });
-                }
+                Routed::There(Response::Page(answer)) => (answer.header, Right(answer.body)),
                 Routed::There(_) => return Err(mismatched()),
+            };
+
+            if let ScanSnapshot::Open(keys) = &snapshot {
+                // After a split that the catalog cache lacks, another shard can have newer writes to the scanned keys.
+                let is_as_planned = (read.shard, read.epoch) == (shard, entry.shards.locate(&start).epoch);
+                if !is_as_planned && !context.forwarded && entry.descriptor.view.is_none() {
+                    snapshot = Box::pin(self.choose_snapshot(&entry, keys.clone(), context)).await?;
+                    continue;
+                }
+                snapshot = self.snapshot_of_read(&read, began);
+            }
+            let skipped = header.take();
+            let read = header.insert(after_empty_pages(read, skipped, has_cuts || cut.is_some()));
+
+            let served = match rows {
+                Left(served) => served,
+                // The other node has built a complete page, including the cursor.
+                Right(mut body) => {
+                    self.finish_page(&entry, &snapshot, (read, &mut body), context);
+                    return Ok(Answer { header: read.clone(), body });
+                }
             };
 
             let next = selection.select(served, &mut page)?;
@@ -130,7 +161,8 @@ impl Router {
         if page.count == 0 && planted::is(Bug::EmptyPageEndsScan) {
             page.cursor = None;
         }
-        let header = header.unwrap_or_else(|| self.idle_header(&entry));
+        let mut header = header.unwrap_or_else(|| self.idle_header(&entry));
+        self.finish_page(&entry, &snapshot, (&mut header, &mut page), context);
         Ok(Answer { header, body: page })
     }
 
@@ -160,19 +192,26 @@ impl Router {
     }
 
     /// Reads a page from a local replica. `is_stored` says that the bounds of the scan are [`ScanBounds::Stored`].
+    /// `snapshot` is that of the scan, if it has one.
     async fn scan_replica(
         &self,
         entry: Arc<TableEntry>,
         shard: Arc<Shard>,
         descriptor: Arc<ShardDescriptor>,
         mut request: PageRequest,
-        is_stored: bool,
+        (is_stored, snapshot): (bool, Option<CursorCut>),
         context: Context,
     ) -> Result<Served<ShardPage>> {
-        request.level = self.check_level(&entry, &shard, request.level)?;
         shard.load().count(&request.start);
-
         let checked = |served| self.check_claim(descriptor.table, &shard, context.beyond_cut).and(served);
+
+        // The cursor names its table by the id, and the first page has proven that a view is fresh.
+        if let Some(CursorCut { version, began_ms: Some(began_ms), .. }) = snapshot {
+            let read = shard.scan_snapshot(descriptor.epoch, request, (version, began_ms), context.deadline);
+            return checked(Box::pin(read).await);
+        }
+
+        request.level = self.check_level(&entry, &shard, request.level)?;
         if serves_sealed(&entry, &shard, request.level) {
             return checked(Box::pin(shard.scan_sealed(request)).await);
         }
@@ -237,6 +276,13 @@ impl UnreadRanges {
             }
         }
         unread
+    }
+
+    /// The keys from the first range to the last, and the number of ranges. `None` if everything has been read.
+    fn span(&self) -> Option<(KeyRange, usize)> {
+        let start = self.ranges.iter().map(|(start, _)| start).min()?;
+        let end = self.ranges.iter().map(|(_, end)| end).max()?;
+        Some(((start.clone(), end.clone()).into(), self.ranges.len()))
     }
 
     /// The shard to read next, with the part of the first range that it owns. Drops the ranges that no shard owns.

@@ -61,8 +61,9 @@ impl SourceVersions {
 
         assert!(slots.is_none() || tables.len() == 1, "a local read of {} has several sources", view.descriptor.name);
 
-        let mut answers =
-            try_join_all(tables.iter().map(|table| newest_of_table(member, &directory, table, slots, awaited))).await?;
+        let asked =
+            tables.iter().map(|table| newest_of_table(member, &directory, table, keys_in(table, slots), awaited));
+        let mut answers = try_join_all(asked).await?;
         let home = match answers.first_mut().map(Vec::as_mut_slice) {
             Some([only]) if slots.is_some() => only.home.take(),
             _ => None,
@@ -148,15 +149,14 @@ pub(super) fn keys_in(table: &TableEntry, slots: Option<SlotRange>) -> KeyRange 
     slots.map_or_else(|| table.layout.table_range().into(), |slots| slots.keys(&table.layout))
 }
 
-/// The answers of a table's shards in the order of their keys. They cover the `slots`, or else the whole table.
-async fn newest_of_table(
+/// The answers of a table's shards in the order of their keys. They cover these encoded keys.
+pub(super) async fn newest_of_table(
     member: &Member,
     directory: &Directory,
     table: &TableEntry,
-    slots: Option<SlotRange>,
+    keys: KeyRange,
     awaited: bool,
 ) -> Result<Vec<NewestAnswer>> {
-    let keys = keys_in(table, slots);
     let mut answers = newest_of_shards(member, table.shards.overlapping(&keys.start, &keys.end), awaited).await?;
     if directory.mirror().is_some() && answers.iter().any(|answer| answer.claimed_at > Some(directory.revision())) {
         return Err(Error::new(Reason::Conflict, "the role of the cluster may have changed: try again"));

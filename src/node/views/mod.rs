@@ -66,7 +66,7 @@ pub use bad_documents::{BadDocument, Stops, StopsAsk};
 pub use census::{CensusAsk, Censuses, SourceCensus};
 pub use omissions::OmissionCounts;
 pub(crate) use omissions::OmissionsAsk;
-pub(crate) use pins::PinAsk;
+pub(crate) use pins::{PIN_INTERVAL, PinAsk};
 pub(crate) use progress::ProgressAsk;
 pub use progress::verify_on;
 pub use projector::on_view_thread;

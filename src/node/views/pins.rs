@@ -1,4 +1,4 @@
-//! Makes shards keep the history that a view or its comparison still reads.
+//! Makes shards keep the history that a view, its comparison or a scan still reads.
 
 use std::time::Duration;
 
@@ -9,11 +9,11 @@ use crate::membership::Member;
 use crate::peers::ask::Question;
 
 /// Interval at which pins are renewed. They last several times as long.
-pub(super) const PIN_INTERVAL: Duration = Duration::from_secs(10);
+pub(crate) const PIN_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Asks a node to keep the history of each listed shard from the paired version on, for a short time.
 #[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize)]
-pub(crate) struct PinAsk(pub(super) Vec<(ShardId, Timestamp)>);
+pub(crate) struct PinAsk(pub(crate) Vec<(ShardId, Timestamp)>);
 
 impl Question for PinAsk {
     const KIND: &'static str = "pin_history";
@@ -22,7 +22,7 @@ impl Question for PinAsk {
 
 impl PinAsk {
     /// Sends the request to all nodes, because followers may become leaders.
-    pub(super) async fn send_to_all(&self, member: &Member) {
+    pub(crate) async fn send_to_all(&self, member: &Member) {
         // The shards of a node that does not answer keep only their usual history.
         join_all(member.directory().nodes().map(|row| member.peers().ask(row.id, self))).await;
     }

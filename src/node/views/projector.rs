@@ -21,8 +21,9 @@ const THREADS_MAX: usize = 8;
 const SLICE: Duration = Duration::from_millis(20);
 
 static THREADS: Pool = Pool::new(THREADS_MAX);
-/// The compiled definitions that are in use, by text and edition. All workers and comparisons of a view share one.
-static IN_USE: Mutex<BTreeMap<(String, Edition), Weak<CompiledView>>> = Mutex::new(BTreeMap::new());
+/// The compiled definitions that are in use, by text, edition and whether the view has cuts. All workers and
+/// comparisons of a view share one.
+static IN_USE: Mutex<BTreeMap<(String, Edition, bool), Weak<CompiledView>>> = Mutex::new(BTreeMap::new());
 
 /// Runs work that parses or compiles a definition on one of the threads for views.
 pub async fn on_view_thread<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
@@ -50,20 +51,21 @@ impl CompiledView {
         entry.descriptor.check_not_retired()?;
         let view = entry.descriptor.view.as_ref();
         let view = view.ok_or_else(|| Error::invalid(format!("{} is a table, not a view", entry.descriptor.name)))?;
-        let key = (view.definition.clone(), view.edition);
+        let key = (view.definition.clone(), view.edition, view.has_cuts());
         on_view_thread(move || CompiledView::shared(key)).await
     }
 
-    fn shared(key: (String, Edition)) -> Result<Arc<CompiledView>> {
+    fn shared(key: (String, Edition, bool)) -> Result<Arc<CompiledView>> {
         if let Some(known) = IN_USE.lock().get(&key).and_then(Weak::upgrade) {
             return Ok(known);
         }
 
         // Compiling can take long, so the lock is not held meanwhile.
-        let definition = Definition::parse_without_expressions(&key.0)?;
-        let edition = key.1;
+        let &(ref text, edition, has_cuts) = &key;
+        let mut definition = Definition::parse_without_expressions(text)?;
+        definition.whole_transactions = Some(has_cuts || definition.demands_cuts());
         let plan =
-            definition.whole_transactions.then(|| ViewPlan::compile(&definition, edition).map(Arc::new)).transpose()?;
+            definition.demands_cuts().then(|| ViewPlan::compile(&definition, edition).map(Arc::new)).transpose()?;
         let main = plan.as_ref().map(|plan| &plan.steps[plan.main]);
         let projector =
             main.map_or_else(|| Projector::compile(&definition, edition), |main| Ok(main.projector.clone()))?;
@@ -132,7 +134,7 @@ mod tests {
 
     fn compiled(name: &str) -> Arc<CompiledView> {
         let text = format!("name = '{name}'\nkind = 'rekeyed'\n[[sources]]\ntable = 't'\npartition_by = 'user'");
-        CompiledView::shared((text, Edition::Current)).expect("a definition")
+        CompiledView::shared((text, Edition::Current, false)).expect("a definition")
     }
 
     /// The test has one thread, as a small node has for its calls.

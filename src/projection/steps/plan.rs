@@ -120,7 +120,7 @@ impl ViewPlan {
 impl Projector {
     /// Compiles a definition. If it has joins, the projector takes the joined documents.
     pub fn compile(definition: &Definition, edition: Edition) -> Result<Projector> {
-        if !definition.whole_transactions && !definition.has_formulas() {
+        if !definition.demands_cuts() && !definition.has_formulas() {
             let zones = Arc::new(definition.zone_offsets(edition)?);
             return Ok(Projector::of_sources(definition, edition, &zones, String::new())?.for_step(0));
         }

@@ -3,7 +3,7 @@
 //! The leader advances the horizon of its shard in steps, each by an entry of the log, so that all replicas trim the
 //! same history. The horizon stays behind the current time by the table's history window, and it does not pass *pinned*
 //! history. A view that is being built pins the history of its source: it reads the source as of one time, and then all
-//! changes since, which may take longer than the window. A requested comparison of a view pins history too.
+//! changes since, which may take longer than the window. Scans and comparisons of views pin history too.
 //!
 //! A pin is a request by a view worker on this node, and expires soon after its last renewal. So nothing has to be
 //! cleaned up if the worker disappears. Pins are not replicated, so a new leader has none. Normally the workers renew
@@ -43,7 +43,7 @@ const PINNED_MAX_MS: u64 = 24 * 3_600_000;
 enum PinHolder {
     /// A view that is being built. Its pin moves forward.
     View(TableId),
-    /// All comparisons of views that read this version.
+    /// All scans and comparisons of views that read this version.
     Readers(Timestamp),
 }
 
@@ -78,7 +78,7 @@ impl Shard {
         self.pins.set(PinHolder::View(holder), from, self.clock.now());
     }
 
-    /// Like [`Shard::pin_history`], for a comparison that reads this version.
+    /// Like [`Shard::pin_history`], for a scan or comparison that reads this version.
     pub fn pin_version(&self, version: Timestamp) {
         self.pins.set(PinHolder::Readers(version), version, self.clock.now());
     }

@@ -22,9 +22,10 @@
 //! Only the leader can give this guarantee, by an entry in the log. Any other replica refuses such a read and names the
 //! leader.
 //!
-//! `age` explains proofs, and `gate` obtains them. Three files have special reads: `cached` never waits, `settled`
-//! reads at the versions of a view's cut, and `sealed` reads the last state of a sealed replica, which refuses the
-//! reads above. `lookups` and `pages` read the storage, within the memory that the call may hold.
+//! `age` explains proofs, and `gate` obtains them. Four files have special reads: `cached` never waits, `settled`
+//! reads at the versions of a view's cut, `snapshot` reads the later pages of a scan, and `sealed` reads the last state
+//! of a sealed replica, which refuses the reads above. `lookups` and `pages` read the storage, within the memory that
+//! the call may hold.
 //!
 //! `as_of` needs no proof, because timestamps in a shard only grow. Once a replica has applied a version from after the
 //! requested time, nothing can be written at or before that time any more, neither in this shard nor in the children of
@@ -38,6 +39,7 @@ mod lookups;
 mod pages;
 mod sealed;
 mod settled;
+mod snapshot;
 
 use std::time::Duration;
 

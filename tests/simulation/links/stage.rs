@@ -102,7 +102,7 @@ impl Linking {
 
 async fn create(operator: &Operator, plan: &LinkPlan) -> Result<LinkId, String> {
     let view = format!(
-        "name = '{BY_USER}'\nkind = 'rekeyed'\nshards = 1\n\
+        "name = '{BY_USER}'\nkind = 'rekeyed'\nshards = 1\nwhole_transactions = false\n\
          [[sources]]\ntable = '{FED}'\npartition_by = 'user'\norder_by = ['id']\ninclude = ['id', 'w']\n"
     );
     let admin = operator.client.admin();

@@ -91,7 +91,7 @@ impl OrderView {
         let policy = if plan.has_stalls { "stop" } else { "skip" };
         format!(
             "name = '{}'\nkind = '{kind}'\nshards = {}\non_bad_document = '{policy}'\n\
-             [[sources]]\ntable = '{ORDERS}'\npartition_by = '{}'\n{rest}\n",
+             whole_transactions = false\n[[sources]]\ntable = '{ORDERS}'\npartition_by = '{}'\n{rest}\n",
             self.name(),
             plan.shards,
             self.field()

@@ -34,8 +34,8 @@ pub async fn create(client: &Client, plan: &TransactionPlan, skew_ms: u64) -> Re
     }
     if plan.view {
         let definition = format!(
-            "name = \"{AUTHORS}\"\nkind = \"aggregate\"\nshards = 1\n[[sources]]\ntable = \"{DOCUMENTS}\"\n\
-             partition_by = \"p\"\n[aggregates]\nby = \"sum(by)\"\n"
+            "name = \"{AUTHORS}\"\nkind = \"aggregate\"\nshards = 1\nwhole_transactions = false\n[[sources]]\n\
+             table = \"{DOCUMENTS}\"\npartition_by = \"p\"\n[aggregates]\nby = \"sum(by)\"\n"
         );
         insist(Reason::TableExists, || admin.create_view(NewView::of(&definition))).await?;
     }

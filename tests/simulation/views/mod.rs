@@ -133,7 +133,13 @@ impl ViewPlan {
         );
         let head = format!("name = '{EXTRA}'\nshards = {shards}\non_bad_document = '{policy}'\n");
         let extra = self.extra().map(|extra| (EXTRA, head + &extra.definition()));
-        [(BY_USER, by_user), (STATS, stats), (PAGES, pages)].into_iter().chain(extra).collect()
+
+        // These runs test the workers.
+        let without_cuts = |(name, text): (_, String)| match text.strip_prefix('{') {
+            Some(fields) => (name, format!(r#"{{"whole_transactions":false,{fields}"#)),
+            None => (name, format!("whole_transactions = false\n{text}")),
+        };
+        [(BY_USER, by_user), (STATS, stats), (PAGES, pages)].into_iter().chain(extra).map(without_cuts).collect()
     }
 }
 

@@ -3,7 +3,7 @@
 //! A transfer is either a closure that reads and writes both accounts, or two increments, of which one has a lower
 //! bound. Clients read all accounts in a transaction, in a snapshot, or as of a past version. A follower of whole
 //! transactions records the accounts after each version. Backups are taken during the run and restored after it. Each
-//! of these must show the whole total and no account in debt. So must an aggregate with `whole_transactions`, at every
+//! of these must show the whole total and no account in debt. So must an aggregate with default settings, at every
 //! read level.
 
 use std::sync::{Mutex, PoisonError};
@@ -36,7 +36,6 @@ const DEFINITION: &str = r#"
 name = "bank_total"
 kind = "aggregate"
 shards = 1
-whole_transactions = true
 sources = [
     { table = "accounts_a", counter = true, partition_by = [] },
     { table = "accounts_b", counter = true, partition_by = [] },

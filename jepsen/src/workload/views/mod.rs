@@ -50,6 +50,7 @@ const DEFINITIONS: [&str; 3] = [
 name = "vorders_by_user"
 kind = "rekeyed"
 shards = 2
+whole_transactions = false
 [[sources]]
 table = "vorders"
 where = "has(doc.status) && doc.status != 'cancelled'"
@@ -60,6 +61,7 @@ order_by = ["status", "-amount"]
 name = "vuser_sums"
 kind = "aggregate"
 shards = 2
+whole_transactions = false
 [[sources]]
 table = "vorders"
 where = "has(doc.status) && doc.status != 'cancelled'"
@@ -73,6 +75,7 @@ newest = "max(amount)"
 name = "vorders_noted"
 kind = "merged"
 shards = 2
+whole_transactions = false
 [[sources]]
 table = "vorders"
 as = "order"

@@ -12,12 +12,12 @@ pub fn replacement_of<'a>(directory: &'a Directory, view: &TableDescriptor) -> O
     (next.view.as_ref()?.replaces == Some(view.id)).then_some(next)
 }
 
-/// Like [`mark_ready`](super::mark_ready), for a replacement in a newer edition, which stores the `changed` rows. An
-/// automatic one also takes the settings and the pause that the former view has now.
+/// Like [`mark_ready`](super::mark_ready), for a replacement in a newer edition, which stores the `changed` rows, or
+/// with other cuts. An automatic one also takes the settings and the pause that the former view has now.
 pub fn finish_migration(
     directory: &Directory,
     seen: &TableDescriptor,
-    changed: ChangedRows,
+    changed: Option<ChangedRows>,
 ) -> Result<Option<(String, Write)>> {
     let Some(mut next) = unchanged(directory, seen).cloned() else { return Ok(None) };
     let Some(view) = &mut next.view else { return Ok(None) };
@@ -32,7 +32,7 @@ pub fn finish_migration(
         next.read_replica_zone.clone_from(&former.read_replica_zone);
     }
 
-    view.migration = Some(Migration::Done(changed));
+    view.migration = changed.map(Migration::Done);
     take_place(directory, next).map(Some)
 }
 

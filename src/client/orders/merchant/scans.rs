@@ -3,6 +3,7 @@
 use bytes::Bytes;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use trivet_base::keyspace::CursorCut;
 use trivet_base::types::{Answer, Error, Header, Page, Reason, Result, ScanRequest};
 
 use crate::orders::{Orders, document, page_token, setup_hint};
@@ -60,7 +61,8 @@ impl<T: Serialize + DeserializeOwned> ScanProgress<T> {
 
         self.pages += 1;
         self.header = Some(header);
-        self.cursor.clone_from(&page.cursor);
+        // An erasure needs the newest rows, and the other scans name their version.
+        self.cursor = page.cursor.clone().map(CursorCut::remove_from);
         self.scan += usize::from(page.cursor.is_none());
         Ok(Some((*table, page)))
     }

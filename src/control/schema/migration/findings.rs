@@ -9,21 +9,26 @@ use trivet_base::types::{
 use trivet_wire::admin::ViewRebuild;
 
 use super::target;
+use crate::schema::default_cuts;
 
 /// The state of a view's migration. `None` if the view has never needed a rebuild.
 pub fn of_view(directory: &Directory, table: &TableDescriptor) -> Option<ViewRebuild> {
     let view = table.view.as_ref()?;
     let name = &table.name;
     let target = target(directory).unwrap_or(Edition::Previous);
-    if view.edition >= target || (view.replaces.is_some() && !view.edition.is_retired()) {
+    let is_current = view.edition >= target && !default_cuts::are_outdated(directory, view);
+    if is_current || (view.replaces.is_some() && !view.edition.is_retired()) {
         let Some(Migration::Done(changed)) = &view.migration else { return None };
         return Some(ViewRebuild::done(describe(name, changed), changed.total()));
     }
 
-    let state = match view.edition.is_retired() {
-        true => format!("the view {name} refuses reads until it is rebuilt"),
-        false => format!("the view {name} gives the results of the previous release until it is rebuilt"),
+    let state = match view.edition {
+        edition if edition.is_retired() => "refuses reads",
+        edition if edition < target => "gives the results of the previous release",
+        _ if view.default_cuts => "is not local",
+        _ => "can show a part of a transaction",
     };
+    let state = format!("the view {name} {state} until it is rebuilt");
     Some(match (change::replacement_of(directory, table), obstacle(directory, table, target)) {
         (Some(next), _) => {
             ViewRebuild::pending(format!("{state}; `trivet view describe {}` shows the progress", next.name))
@@ -40,7 +45,7 @@ pub(super) fn obstacle(directory: &Directory, table: &TableDescriptor, target: E
     let place = if directory.passive_mirror().is_some() { " on the primary" } else { "" };
 
     if let Some(Migration::Stopped { edition, obstacle }) = &view.migration
-        && *edition == target
+        && *edition >= target
     {
         return Some(match obstacle {
             MigrationObstacle::Invalid(message) => format!(

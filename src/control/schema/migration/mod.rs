@@ -9,6 +9,9 @@
 //!    rows of the view.
 //! 3. If it has, or if the definition does not compile, the view stores that obstacle. `findings` reports it.
 //!
+//! A view that must gain or lose its [default cuts](super::default_cuts) gets an automatic replacement too. Within one
+//! edition, that has the same rows, so it takes over without a comparison.
+//!
 //! An operator's own replacement comes first. It takes the place of an automatic one, and is built again in the new
 //! edition if its own is retired. A mirror migrates only its retired views; its runner replaces the others when the
 //! primary has migrated them.
@@ -31,6 +34,7 @@ use trivet_projection::Definition;
 
 use crate::catalog_writes::conditions::Conditions;
 use crate::catalog_writes::writer::CatalogWriter;
+use crate::schema::default_cuts;
 use crate::schema::tables::{CreateAsk, create_here};
 use crate::schema::view_samples::visit_rows;
 use crate::schema::views::prepare;
@@ -52,9 +56,18 @@ const GUARD_TIME: Duration = Duration::from_secs(5);
 pub async fn run(writer: Arc<CatalogWriter>, started: Instant) {
     let member = writer.node().member();
     let migrating = async {
+        // Finding the due views parses their definitions, so it waits for a change of the catalog.
+        let mut idle_revision = None;
         loop {
             sleep(POLL_INTERVAL).await;
-            if member.leads_system() && !begin_due(&writer, started).await {
+            let directory = member.directory();
+            if !member.leads_system() || idle_revision == Some(directory.revision()) {
+                continue;
+            }
+
+            if target(&directory).is_none_or(|target| due(&directory, target).is_empty()) {
+                idle_revision = Some(directory.revision());
+            } else if !begin_due(&writer, started).await {
                 sleep(FAILED_WAIT).await;
             }
         }
@@ -74,7 +87,7 @@ fn due(directory: &Directory, target: Edition) -> Vec<&Arc<TableEntry>> {
     let is_due = |table: &TableDescriptor, view: &ViewDescriptor| {
         // A view that this build can maintain is completed first, so that there are rows to compare.
         let is_outdated = view.edition.is_retired() || (view.edition < target && view.ready);
-        is_outdated
+        (is_outdated || default_cuts::are_outdated(directory, view))
             && change::replacement_of(directory, table).is_none()
             && findings::obstacle(directory, table, target).is_none()
     };
@@ -122,6 +135,9 @@ async fn begin(writer: &CatalogWriter, started: Instant, entry: &TableEntry, edi
     let table = &entry.descriptor;
     let Some(view) = &table.view else { return Ok(()) };
 
+    // The views of a mirror can be newer than its own target.
+    let edition = edition.max(view.edition);
+
     let stored = view.definition.clone();
     let compiled = on_view_thread(move || {
         // The limits on a definition may leave no space for the additions.
@@ -135,7 +151,8 @@ async fn begin(writer: &CatalogWriter, started: Instant, entry: &TableEntry, edi
         compiled => compiled?,
     };
 
-    if keeps_its_rows(view, &definition) {
+    let keeps_its_cuts = view.default_cuts == default_cuts::desired(&writer.node().directory(), view, edition);
+    if keeps_its_cuts && keeps_its_rows(view, &definition) {
         if writer.write_if_due(|directory| change::end_migration(directory, table, |it| it.edition = edition)).await? {
             tracing::info!(view = table.name, "a view needs no rebuild, because none of its rows can change");
         }
@@ -150,7 +167,10 @@ async fn begin(writer: &CatalogWriter, started: Instant, entry: &TableEntry, edi
         }
         created => created?,
     };
-    tracing::info!(view = table.name, "rebuilding a view, so that it gives the results of this release");
+    tracing::info!(
+        view = table.name,
+        "rebuilding a view, because the feature level or the owner of its table has changed"
+    );
     Ok(())
 }
 
@@ -179,17 +199,20 @@ async fn stop(
     Ok(())
 }
 
-/// The view that `next` replaces, if that has an older edition.
+/// The view that `next` replaces, if that has an older edition or the replacement is automatic.
 pub(super) fn outdated_former<'a>(directory: &'a Directory, next: &TableDescriptor) -> Option<&'a Arc<TableEntry>> {
     let view = next.view.as_ref()?;
     let former = directory.table(view.replaces?)?;
-    (former.descriptor.view.as_ref()?.edition < view.edition).then_some(former)
+    (former.descriptor.view.as_ref()?.edition < view.edition || view.is_automatic()).then_some(former)
 }
 
 /// Counts the rows that a verified replacement changes, and lets it take the place of its [`outdated_former`].
 pub(super) async fn finish(writer: &CatalogWriter, former: &Arc<TableEntry>, next: &Arc<TableEntry>) -> Result<()> {
     let node = writer.node();
     let Some(view) = &next.descriptor.view else { return Ok(()) };
+    if former.descriptor.view.as_ref().is_some_and(|former| former.edition == view.edition) {
+        return writer.change(|directory| change::finish_migration(directory, &next.descriptor, None)).await.map(drop);
+    }
     let changed = changed_rows::count(node, former.descriptor.id, next.descriptor.id).await?;
 
     // An operator's replacement has passed the guard of the command line.
@@ -199,7 +222,7 @@ pub(super) async fn finish(writer: &CatalogWriter, former: &Arc<TableEntry>, nex
     }
 
     if let Some(name) =
-        writer.change(|directory| change::finish_migration(directory, &next.descriptor, changed)).await?
+        writer.change(|directory| change::finish_migration(directory, &next.descriptor, Some(changed))).await?
     {
         let ChangedRows { before, after, added, removed, altered, busy } = changed;
         let changed = changed.total();
