@@ -15,6 +15,7 @@ use super::average::average;
 use super::decimal::Decimal;
 use super::document::push_text;
 use super::effect::{Effect, FunctionKind, GroupValue, RowChange};
+use super::gaps::is_gap_rest;
 use super::key;
 
 /// Memory reserved at once for each value in the row of a group or in its totals, in bytes.
@@ -34,6 +35,9 @@ pub trait Members {
     fn hold(&self, row: Bytes) -> Result<Bytes> {
         Ok(row)
     }
+
+    /// Learns that the partition with this tag has a gap, so that its reads must look for one.
+    fn note_gap(&self, _tag: &[u8]) {}
 }
 
 /// Applies effects and returns the changed rows by key; the value `None` means that the row is deleted.
@@ -41,7 +45,12 @@ pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Optio
     let mut rows = RowOverlay { rows, changed: BTreeMap::new() };
     for effect in effects {
         match &effect.change {
-            RowChange::Put { value, .. } => rows.set(effect.key(), Some(value.clone())),
+            RowChange::Put { rest, value } => {
+                if is_gap_rest(rest) {
+                    rows.rows.note_gap(&effect.tag);
+                }
+                rows.set(effect.key(), Some(value.clone()));
+            }
             RowChange::Delete { .. } => rows.set(effect.key(), None),
             RowChange::Group { label, told: values, count, sums } => {
                 let totals_key = effect.totals_key();
@@ -62,8 +71,8 @@ pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Optio
                     rows.set_computed(effect.key(), Some(row))?;
                 }
             }
-            RowChange::Merge { parts } => {
-                let row = rows.merged(&effect.tag, parts)?;
+            RowChange::Merge { parts, has_sole_members } => {
+                let row = rows.merged(&effect.tag, parts, *has_sole_members)?;
                 rows.set_computed(effect.key(), row)?;
             }
         }
@@ -202,11 +211,31 @@ impl RowOverlay<'_> {
         Ok(out.into())
     }
 
-    fn merged(&self, tag: &Bytes, parts: &[String]) -> Result<Option<Bytes>> {
+    /// Whether the keys of several rows begin with `prefix`.
+    fn has_several(&self, prefix: &[u8]) -> Result<bool> {
+        let from = self.changed.range::<[u8], _>((Bound::Included(prefix), Bound::Unbounded));
+        let changed = from.take_while(|(key, _)| key.starts_with(prefix));
+        let mut count = changed.filter(|(_, value)| value.is_some()).take(2).count();
+
+        let mut beyond: Option<Bytes> = None;
+        while count < 2
+            && let Some((key, _)) = self.rows.first(prefix, beyond.as_deref())?
+        {
+            count += usize::from(!self.changed.contains_key(&key));
+            beyond = Some(key);
+        }
+        Ok(count >= 2)
+    }
+
+    fn merged(&self, tag: &Bytes, parts: &[String], has_sole_members: bool) -> Result<Option<Bytes>> {
         let mut out: Vec<u8> = Vec::new();
         for (place, part) in parts.iter().enumerate() {
-            let prefix = key::under(tag, &key::members_of_part(place));
+            let prefix = key::under(tag, &key::members_of_part(place, has_sole_members));
             if let Some(document) = self.edge(&prefix, RangeEnd::First)? {
+                if has_sole_members && self.has_several(&prefix)? {
+                    self.rows.note_gap(tag);
+                }
+
                 out.push(if out.is_empty() { b'{' } else { b',' });
                 let mut name = String::new();
                 push_text(&mut name, part);

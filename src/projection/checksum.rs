@@ -20,7 +20,8 @@ use super::apply::GroupTotals;
 use super::contribution::Contribution;
 use super::decimal::Decimal;
 use super::definition::Kind;
-use super::key;
+use super::gaps::is_gap_rest;
+use super::key::{self, split_key};
 use super::omissions;
 use super::projector::Projector;
 use super::window::{GroupSummary, Window, is_of_group};
@@ -171,8 +172,8 @@ impl StoredSum {
             self.found.sum.add_single(row_key, &value);
         }
 
-        let Some((tag, rest)) = split_key(row_key).filter(|(tag, _)| self.projector.kind_of(tag) != Kind::Rekeyed)
-        else {
+        let is_in_group = |tag: &[u8], rest: &[u8]| self.projector.kind_of(tag) != Kind::Rekeyed && !is_gap_rest(rest);
+        let Some((tag, rest)) = split_key(row_key).filter(|(tag, rest)| is_in_group(tag, rest)) else {
             if !is_single {
                 self.found.broken.insert(bucket_name(row_key));
             }
@@ -232,13 +233,6 @@ impl StoredSum {
         }
         Ok(())
     }
-}
-
-/// The tag of a key, and the part after it.
-fn split_key(row_key: &[u8]) -> Option<(&[u8], &[u8])> {
-    let inside = row_key.strip_prefix(b"{")?;
-    let close = inside.iter().position(|&byte| byte == b'}')?;
-    Some((&inside[..close], &inside[close + 1..]))
 }
 
 #[cfg(test)]

@@ -13,6 +13,7 @@ use super::decimal::Decimal;
 use super::definition::{BadDocuments, Definition, Function, Kind};
 use super::document::{Document, Scalar, scalar_of, without_mark, without_piece};
 use super::elements::{DocumentFields, Element, counter_document, counter_of};
+use super::gap_finder::GapFinder;
 use super::key::{self, VIEW_KEY_BYTES_MAX};
 use super::order::{canonical_json, canonical_value, numeric, ordering, sort_value, sort_value_in};
 use super::source::{PartitionValue, Source};
@@ -51,6 +52,8 @@ pub(crate) struct Findings {
     pub distinct: BTreeSet<String>,
     /// Why the first of its values that count as null could not be used.
     pub flaw: Option<String>,
+    /// The same for each of its elements by index, and under `None` for the fields that all of them share.
+    pub flaws: BTreeMap<Option<usize>, String>,
 }
 
 impl Findings {
@@ -81,6 +84,8 @@ pub(crate) struct Contributor {
     expressions: SourceExpressions,
     zones: Arc<TimeZones>,
     partition: Vec<TagValue>,
+    /// Present if the view records gaps.
+    pub gap_finder: Option<GapFinder>,
 }
 
 /// One of the values of a tag.
@@ -125,7 +130,13 @@ impl Contributor {
             check_field_of_elements(&declared, name)?;
         }
 
+        let gap_finder = definition.records_gaps(edition).then(|| {
+            let paths = partition.iter().map(|value| value.path.clone()).collect();
+            GapFinder::new(&declared, &expressions, paths, zones, edition)
+        });
+
         Ok(Contributor {
+            gap_finder,
             number,
             number_in_keys: if definition.sources.len() > 1 { format!("/{number}") } else { String::new() },
             kind: definition.kind,
@@ -206,19 +217,17 @@ impl Contributor {
             let mut part = Contribution { tag: tag.into(), rows: Vec::new(), count, sums: Vec::new() };
             // The key of a group's hidden row of totals must not be too long either.
             check_key(&part.tag, &key::totals())?;
+            input.fields.turn_to(elements.first());
             match self.kind {
                 Kind::Rekeyed => self.add_visible_rows(&mut part, &input, &elements)?,
                 Kind::Aggregate => self.add_aggregates(&mut part, &input, &elements, findings)?,
-                Kind::Merged => {
-                    let mut rest = [&key::members_of_part(self.number)[..], key].concat();
-                    rest.extend(piece.into_iter().flat_map(|piece| [0].into_iter().chain(piece.bytes())));
-                    part.add_row(&input, rest, self.row(&input, &elements))?;
-                }
+                Kind::Merged => self.add_part(&mut part, &input, &elements)?,
             }
             all.push(part);
         }
 
         findings.flaw = input.fields.flaw();
+        findings.flaws = input.fields.take_flaws();
         findings.flaw.take_if(|_| self.is_strict).map_or(Ok(all), Err)
     }
 
@@ -230,6 +239,7 @@ impl Contributor {
     ) -> Result<BTreeMap<String, Vec<Element<'a>>>> {
         let mut by_tag: BTreeMap<String, Vec<Element<'a>>> = BTreeMap::new();
         for element in elements {
+            input.fields.turn_to(Some(&element));
             let values = self.partition.iter().map(|value| value.text(input, &element, self.edition));
             let mut values = match values.collect::<Result<Vec<Cow<'a, str>>>>() {
                 Ok(values) => values,
@@ -262,6 +272,21 @@ impl Contributor {
             Some(paths) if self.declared.distinct => input.fields.including_all(paths, elements).into(),
             Some(paths) => input.fields.including(paths, &elements[0]).into(),
         }
+    }
+
+    /// Adds the member from which a merged document can take its part.
+    fn add_part<'a>(&'a self, part: &mut Contribution, input: &SourceRow<'a>, elements: &[Element<'a>]) -> Result<()> {
+        let is_sole = self.gap_finder.is_some();
+        let row = self.row(input, elements);
+        let differs = |other: &[Element<'a>]| self.row(input, other) != row;
+        if is_sole && !self.declared.distinct && self.declared.include.is_some() && elements[1..].chunks(1).any(differs)
+        {
+            input.fields.note_flaw("several of its elements belong to one merged document".to_owned());
+        }
+
+        let mut rest = [&key::members_of_part(self.number, is_sole)[..], input.key].concat();
+        rest.extend(input.piece.into_iter().flat_map(|piece| [0].into_iter().chain(piece.bytes())));
+        part.add_row(input, rest, row)
     }
 
     fn add_visible_rows<'a>(

@@ -36,8 +36,8 @@ pub struct Definition {
     /// Number of shards that the view is created with.
     #[serde(default = "shards_default")]
     pub shards: u32,
-    /// How view maintenance treats a bad document.
-    #[serde(default)]
+    /// How the view treats a bad document. The previous release has stored its own default, `skip`.
+    #[serde(default, skip_serializing_if = "BadDocuments::is_default")]
     pub on_bad_document: BadDocuments,
     /// The tables that the view is derived from.
     pub sources: Vec<Source>,
@@ -69,15 +69,35 @@ pub enum Kind {
     Merged,
 }
 
-/// How view maintenance treats a bad document.
+/// How a view treats a bad document.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum BadDocuments {
     /// Skip the document and count it.
-    #[default]
     Skip,
     /// Stop until the document is replaced or deleted.
     Stop,
+    /// Fail the reads of the partitions that lack the document, or one of its values. It has no name in a definition.
+    #[default]
+    #[serde(skip_deserializing)]
+    FailReads,
+}
+
+impl BadDocuments {
+    /// Whether a definition without the setting has this one.
+    pub fn is_default(&self) -> bool {
+        *self == BadDocuments::default()
+    }
+
+    /// What a view of this edition does. The previous release cannot fail reads, and skips instead.
+    pub fn in_edition(self, edition: Edition) -> BadDocuments {
+        if self.is_default() && !edition.gives_sql_results() { BadDocuments::Skip } else { self }
+    }
+
+    /// What a definition with this setting asks of an `existing` view. Without the setting, it accepts `skip`.
+    pub fn beside(self, existing: BadDocuments) -> BadDocuments {
+        if self.is_default() && existing == BadDocuments::Skip { existing } else { self }
+    }
 }
 
 fn shards_default() -> u32 {
@@ -159,6 +179,11 @@ impl Definition {
         let mut related = Related::default();
         self.sources.iter().for_each(|source| related.add(&source.joins, &source.fetches));
         related
+    }
+
+    /// Whether a view of this edition records gaps, and fails the reads that meet one.
+    pub(crate) fn records_gaps(&self, edition: Edition) -> bool {
+        self.on_bad_document.in_edition(edition) == BadDocuments::FailReads
     }
 
     /// Whether a source has a join.

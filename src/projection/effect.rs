@@ -60,6 +60,8 @@ pub enum RowChange {
     Merge {
         /// The names of all parts.
         parts: Vec<String>,
+        /// Whether a second member of a part is a gap. Needs feature level 6.
+        has_sole_members: bool,
     },
 }
 
@@ -120,7 +122,7 @@ impl Effect {
             RowChange::Group { label, told: values, .. } => {
                 label.len() + values.iter().map(|value| FIXED_BYTES + value.name.len()).sum::<usize>()
             }
-            RowChange::Merge { parts } => parts.iter().map(String::len).sum(),
+            RowChange::Merge { parts, .. } => parts.iter().map(String::len).sum(),
         };
         FIXED_BYTES + self.tag.len() + change
     }
@@ -156,8 +158,8 @@ impl Effect {
                 put_count(&mut out, sums.len());
                 sums.iter().for_each(|sum| out.put_slice(&sum.to_bytes()));
             }
-            RowChange::Merge { parts } => {
-                out.push(3);
+            RowChange::Merge { parts, has_sole_members } => {
+                out.push(if *has_sole_members { 4 } else { 3 });
                 put_count(&mut out, parts.len());
                 parts.iter().for_each(|part| put_bytes(&mut out, part.as_bytes()));
             }
@@ -209,12 +211,12 @@ fn take_effect(from: &mut Bytes) -> Option<Effect> {
             }
             RowChange::Group { label, told: values, count, sums }
         }
-        3 => {
+        kind @ (3 | 4) => {
             let mut parts = Vec::new();
             for _ in 0..take_count(from).filter(|&count| count <= SOURCES_MAX)? {
                 parts.push(take_text(from)?);
             }
-            RowChange::Merge { parts }
+            RowChange::Merge { parts, has_sole_members: kind == 4 }
         }
         _ => return None,
     };

@@ -5,7 +5,7 @@
 
 use std::borrow::Cow;
 use std::cell::{Cell, RefCell};
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::fmt;
 
 use serde::de::{Deserializer, Error, SeqAccess, Visitor};
@@ -35,6 +35,11 @@ pub struct Element<'a> {
 pub static WHOLE_DOCUMENT: Element<'static> = Element { index: 0, raw: "null", fields: None, matches: Vec::new() };
 
 impl<'a> Element<'a> {
+    /// Takes the place of the elements of a list that cannot be read.
+    pub fn unknown() -> Element<'a> {
+        Element { raw: "null", ..Element::default() }
+    }
+
     /// The text of what the join of this name has found for the element.
     pub fn matched(&self, join: &str) -> Option<&'a str> {
         self.matches.iter().find(|(name, _)| *name == join).map(|(_, raw)| *raw)
@@ -83,6 +88,10 @@ pub struct DocumentFields<'a> {
     pub element_joins: &'a [String],
     /// Why the first value that counts as null could not be used.
     flaw: RefCell<Option<String>>,
+    /// The same for each element by its index, and under `None` for the fields that all elements share.
+    flaws: RefCell<BTreeMap<Option<usize>, String>>,
+    /// The index of the element that is being read.
+    current: Cell<Option<usize>>,
 }
 
 impl<'a> DocumentFields<'a> {
@@ -102,6 +111,8 @@ impl<'a> DocumentFields<'a> {
             computed: &[],
             element_joins: &[],
             flaw: RefCell::default(),
+            flaws: RefCell::default(),
+            current: Cell::new(None),
         }
     }
 
@@ -117,7 +128,18 @@ impl<'a> DocumentFields<'a> {
 
     /// Notes why a value counts as null.
     pub fn note_flaw(&self, why: String) {
+        self.flaws.borrow_mut().entry(self.current.get()).or_insert_with(|| why.clone());
         self.flaw.borrow_mut().get_or_insert(why);
+    }
+
+    /// Assigns the next flaws to an element, or to the whole document.
+    pub fn turn_to(&self, element: Option<&Element<'_>>) {
+        self.current.set(element.map(|element| element.index));
+    }
+
+    /// Removes the first flaw of each element, and that of the whole document.
+    pub fn take_flaws(&self) -> BTreeMap<Option<usize>, String> {
+        self.flaws.take()
     }
 
     /// The document, without computed fields.
@@ -131,6 +153,11 @@ impl<'a> DocumentFields<'a> {
 
     /// The elements. A missing list has none. An error if the field is no list, or if the list is too long.
     pub fn elements(&self) -> Result<Vec<Element<'a>>, String> {
+        self.elements_up_to(ELEMENTS_MAX)
+    }
+
+    /// Like [`Self::elements`], with another limit.
+    pub fn elements_up_to(&self, limit: usize) -> Result<Vec<Element<'a>>, String> {
         let Some(path) = self.list else { return Ok(vec![Element::default()]) };
         let list = self.document.raw(path);
         if list.is_none_or(|list| list == "null") {
@@ -139,9 +166,9 @@ impl<'a> DocumentFields<'a> {
         let list = list.filter(|raw| raw.starts_with('['));
         let list = list.ok_or_else(|| format!("the field {path}, which for_each needs, is missing or not a list"))?;
         // The list is valid JSON, so only its length can be refused.
-        let listed = serde_json::Deserializer::from_str(list).deserialize_seq(ShortList).map_err(|_| {
-            format!("the list {path} has more than {ELEMENTS_MAX} elements, which is the limit of for_each")
-        })?;
+        let listed = serde_json::Deserializer::from_str(list)
+            .deserialize_seq(ShortList(limit))
+            .map_err(|_| format!("the list {path} has more than {limit} elements, which is the limit of for_each"))?;
 
         let results_of = |name: &'a String| Some((name.as_str(), elements_of(self.document.field(name)?)?));
         let results: Vec<_> = self.element_joins.iter().filter_map(results_of).collect();
@@ -306,8 +333,8 @@ pub fn read_counter(value: &[u8], reads_counters: bool) -> Cow<'_, [u8]> {
     counter.map_or(Cow::Borrowed(value), |counter| Cow::Owned(counter_document(counter).into()))
 }
 
-/// Reads a list, and stops at the first element beyond [`ELEMENTS_MAX`].
-struct ShortList;
+/// Reads a list, and stops at the first element beyond this number.
+struct ShortList(usize);
 
 impl<'de> Visitor<'de> for ShortList {
     type Value = Vec<&'de RawValue>;
@@ -319,7 +346,7 @@ impl<'de> Visitor<'de> for ShortList {
     fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<Self::Value, A::Error> {
         let mut elements = Vec::new();
         while let Some(element) = list.next_element::<&'de RawValue>()? {
-            if elements.len() == ELEMENTS_MAX {
+            if elements.len() == self.0 {
                 return Err(A::Error::custom("the list is too long"));
             }
             elements.push(element);

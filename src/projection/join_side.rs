@@ -10,6 +10,8 @@
 //! with its index. The second joins the results back to the document by its key.
 //!
 //! A bad document is stored as `!REASON\0DOCUMENT`. It keeps its join values, so a bad line makes its order bad.
+//! In a view that records gaps, a value that the join cannot use makes its document bad too. The mark then carries the
+//! reason to the step that knows the partition.
 
 use std::collections::BTreeSet;
 
@@ -18,6 +20,7 @@ use trivet_base::types::{Edition, percent_encoded};
 use super::contribution::{Contribution, Findings, order_of};
 use super::document::{Document, marked_bad, object_of, push_text, without_mark};
 use super::elements::{DocumentFields, WHOLE_DOCUMENT, read_counter};
+use super::join_totals::has_unusable_match;
 use super::join_values::{JoinValueReader, MatchCopy, PairTexts};
 use super::key::{self, VIEW_KEY_BYTES_MAX};
 use super::order::sort_value;
@@ -70,6 +73,8 @@ pub(crate) struct JoinSide {
     pub kept: Option<BTreeSet<String>>,
     /// The `where` of the join.
     pub condition: Option<SourceExpressions>,
+    /// Whether the view records gaps.
+    pub keeps_bad: bool,
     pub edition: Edition,
 }
 
@@ -101,7 +106,9 @@ impl JoinSide {
             SideRole::ElementResults => Vec::from_iter(self.of_element_result(key, value)),
             SideRole::Totals => {
                 let tag = format!("{}{}", self.tag_prefix, String::from_utf8_lossy(key));
-                vec![row(tag, vec![MATCH], value.to_vec())]
+                let is_bad = self.keeps_bad && has_unusable_match(value);
+                let why = "one of those that are added up cannot be used; `trivet view verify` names it";
+                vec![row(tag, vec![MATCH], if is_bad { marked_bad(why, value) } else { value.to_vec() })]
             }
         }
     }
@@ -148,12 +155,17 @@ impl JoinSide {
     fn of_document(&self, input: SideDocument<'_>, findings: &mut Findings) -> Contribution {
         let values = self.values.read(input.key, &input.document, &mut findings.flaw);
         let tag = values.and_then(|mut values| self.tag_of(values.pop().flatten()));
-        self.document_row(input.key, tag, input.bad, self.kept_fields(&input.document))
+        let flaw = findings.flaw.take_if(|_| self.keeps_bad);
+        self.document_row(input.key, tag, input.bad.or(flaw), self.kept_fields(&input.document))
     }
 
     fn of_match(&self, key: &[u8], value: &[u8], findings: &mut Findings) -> Vec<Contribution> {
+        let bad_fields = || match self.keeps_bad {
+            true => self.with_document(key, value, |it| self.fields_of_match(&it.document)),
+            false => b"{}".to_vec(),
+        };
         let row_of = |found: FoundMatch| {
-            let (order, value) = found.row.unwrap_or_else(|why| (String::new(), marked_bad(&why, b"{}")));
+            let (order, value) = found.row.unwrap_or_else(|why| (String::new(), marked_bad(&why, &bad_fields())));
             row(found.tag, [&[MATCH], order.as_bytes(), b"/", &stored_key(key)].concat(), value)
         };
         self.find_matches(key, value, findings).into_iter().map(row_of).collect()
@@ -182,14 +194,16 @@ impl JoinSide {
     fn as_match(&self, input: &SideDocument<'_>, findings: &mut Findings) -> Result<Option<(String, Vec<u8>)>> {
         let fields = DocumentFields::of(input.document.clone(), None);
 
-        let passes = match &self.condition {
-            None => true,
+        // `None` if the condition cannot decide.
+        let decision = match &self.condition {
+            None => Some(true),
             Some(condition) => {
                 let run = DocumentRun { key: input.key, fields: &fields, zones: &self.values.zones };
                 let passes = condition.evaluate(run).map(|document| !document.elements.is_empty());
-                passes.map_err(|why| fields.note_flaw(why)).unwrap_or_default()
+                passes.map_err(|why| fields.note_flaw(why)).ok()
             }
         };
+        let passes = decision == Some(true);
 
         let mut order = String::new();
         for field in self.join.order_by.iter().filter(|_| passes) {
@@ -201,23 +215,28 @@ impl JoinSide {
             return Err(format!("its values in order_by have more than {} bytes", ORDER_BYTES_MAX / 2));
         }
 
-        let document = &input.document;
-        Ok(passes.then(|| match &self.join.include {
-            Some(paths) => {
-                (order, object_of(paths.iter().filter_map(|path| Some((&**path, document.raw(path)?)))).into())
-            }
-            None => (order, self.kept_fields(document)),
-        }))
+        if let Some(why) = fields.flaw().filter(|_| self.keeps_bad && decision != Some(false)) {
+            return Err(why);
+        }
+        Ok(passes.then(|| (order, self.fields_of_match(&input.document))))
+    }
+
+    fn fields_of_match(&self, document: &Document<'_>) -> Vec<u8> {
+        match &self.join.include {
+            Some(paths) => object_of(paths.iter().filter_map(|path| Some((&**path, document.raw(path)?)))).into(),
+            None => self.kept_fields(document),
+        }
     }
 
     /// An empty document for each element that can have a match. The owner of the list reports a bad one.
     fn of_elements(&self, input: &SideDocument<'_>, findings: &mut Findings) -> Vec<Contribution> {
         let values = self.values.read(input.key, &input.document, &mut findings.flaw).unwrap_or_default();
+        findings.flaw.take_if(|_| self.keeps_bad);
         let of_element = |(index, texts): (usize, PairTexts)| {
             let key = [input.key, format!("{index:0INDEX_DIGITS$}").as_bytes()].concat();
             texts.is_some().then(|| self.document_row(&key, self.tag_of(texts), None, b"{}".to_vec()))
         };
-        let is_usable = input.bad.is_none() && self.tag_of_owner(input.key).is_ok();
+        let is_usable = (input.bad.is_none() || self.keeps_bad) && self.tag_of_owner(input.key).is_ok();
         values.into_iter().enumerate().filter(|_| is_usable).filter_map(of_element).collect()
     }
 
@@ -230,7 +249,9 @@ impl JoinSide {
     }
 
     fn of_list_owner(&self, input: SideDocument<'_>) -> Contribution {
-        let bad = input.bad.or_else(|| self.values.read(input.key, &input.document, &mut None).err());
+        let mut flaw = None;
+        let bad = input.bad.or_else(|| self.values.read(input.key, &input.document, &mut flaw).err());
+        let bad = bad.or(flaw.filter(|_| self.keeps_bad));
         self.document_row(input.key, self.tag_of_owner(input.key), bad, self.kept_fields(&input.document))
     }
 
@@ -240,6 +261,10 @@ impl JoinSide {
         let index: usize = std::str::from_utf8(digits).ok()?.parse().ok()?;
 
         let stored = match without_mark(value) {
+            (Some(why), joined) if self.keeps_bad => {
+                let result = Document::parse(joined).ok().and_then(|joined| joined.field(&self.values.name));
+                marked_bad(&why, format!("[{index},{}]", result.unwrap_or("null")).as_bytes())
+            }
             (Some(why), _) => marked_bad(&why, b"{}"),
             (None, joined) => {
                 let result = Document::parse(joined).ok()?.field(&self.values.name);
@@ -285,6 +310,6 @@ fn stored_key(key: &[u8]) -> Vec<u8> {
 }
 
 /// FNV-1a. Stored keys contain the result, so it must be the same in all builds.
-fn stable_hash(bytes: &[u8]) -> u64 {
+pub(crate) fn stable_hash(bytes: &[u8]) -> u64 {
     bytes.iter().fold(0xcbf2_9ce4_8422_2325, |hash, &byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3))
 }

@@ -7,9 +7,11 @@
 //! {TAG}\x01t                             the totals of a group
 //! {TAG}\x01mAGGREGATE:ORDER/SOURCE/KEY   a value of a document in a group, for a minimum or maximum
 //! {TAG}\x01pSOURCE/KEY                   a document that can become a part of a merged document
+//! {TAG}\x01nSOURCE/KEY                   the same, if a second one for the part fails the reads of the tag
+//! {TAG}\x01oSTEP:SOURCE/HASH             a document that the tag lacks, wholly or in part (see `gaps`)
 //! {\x01STEP:TAG}…                        any of these rows in a hidden step (see `steps`)
 //! ```
-//! The rows with `m` and `p` are called *members*. SOURCE and AGGREGATE are positions in the definition. `/SOURCE`
+//! The rows with `m`, `n` and `p` are called *members*. SOURCE and AGGREGATE are positions in the definition. `/SOURCE`
 //! is omitted if the view has only one source. ORDER is an encoded field value (see `order`). In a visible row,
 //! the last ORDER can be followed by the spellings of times (see `spelling`).
 //!
@@ -29,7 +31,11 @@ use super::order::matching_text;
 /// Longest key of a view, in bytes.
 pub const VIEW_KEY_BYTES_MAX: usize = 4_096;
 /// The byte after the braces of the tag in every hidden key, and in no visible one.
-const HIDDEN: u8 = 1;
+pub const HIDDEN: u8 = 1;
+/// The byte after [`HIDDEN`] in the key of a member that must be the only one of its part.
+pub const SOLE_MEMBER: u8 = b'n';
+/// The byte after [`HIDDEN`] in the key of a gap. It follows [`SOLE_MEMBER`], so that one range has both.
+pub const GAP: u8 = b'o';
 /// The key of the hidden row whose versions are the cuts of a view.
 pub const CUT_KEY: &[u8] = b"{\x01cut}";
 
@@ -118,6 +124,13 @@ pub fn under(tag: &[u8], rest: &[u8]) -> Bytes {
     [b"{", tag, b"}", rest].concat().into()
 }
 
+/// The tag of a key, and the part after it.
+pub fn split_key(row_key: &[u8]) -> Option<(&[u8], &[u8])> {
+    let inside = row_key.strip_prefix(b"{")?;
+    let close = inside.iter().position(|&byte| byte == b'}')?;
+    Some((&inside[..close], &inside[close + 1..]))
+}
+
 /// Whether a key with this part after the tag belongs to a hidden row.
 pub fn hides_rest(rest: &[u8]) -> bool {
     rest.first() == Some(&HIDDEN)
@@ -135,9 +148,9 @@ pub fn members_of(aggregate: usize) -> Vec<u8> {
 }
 
 /// The prefix, after the tag, of the keys of one part's hidden rows. These rows hold the documents from which the part
-/// is chosen.
-pub fn members_of_part(part: usize) -> Vec<u8> {
-    [&[HIDDEN, b'p'], format!("{part}/").as_bytes()].concat()
+/// is chosen. With `is_sole`, a second one is a gap.
+pub fn members_of_part(part: usize, is_sole: bool) -> Vec<u8> {
+    [&[HIDDEN, if is_sole { SOLE_MEMBER } else { b'p' }], format!("{part}/").as_bytes()].concat()
 }
 
 #[cfg(test)]
@@ -150,7 +163,7 @@ mod tests {
     #[test]
     fn keys_of_internal_view_rows_are_distinguished_from_visible_ones() {
         assert!(hides(&under(b"42", &totals())) && hides(&under(b"4", &members_of(3))));
-        assert!(hides(&under(b"x", &members_of_part(0))));
+        assert!(hides(&under(b"x", &members_of_part(0, false))));
         for seen in
             [&b"{42}"[..], b"{42}:ff/o", b"{42}/\x01", b"\x01", b"", b"{%01}", b"{}\x01", b"42}\x01t", b"{42\x01"]
         {

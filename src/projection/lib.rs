@@ -11,7 +11,8 @@
 //! A document makes one [`Contribution`] to each of its tags. With `for_each`, it has a tag for each element of a list.
 //! The order is `join`, `for_each`, `where` and the computed fields (`source_expressions`), and then the tags and rows.
 //! Joins, groups, distinct counts and `formulas` need several projectors (`steps`), and `fetch` adds fields when a row
-//! is read. Each projector counts its bad documents in a hidden group ([`Omissions`]).
+//! is read. Each projector counts its bad documents in a hidden group ([`Omissions`]), and records a [`Gap`] in each
+//! partition that lacks one of them.
 //!
 //! A view's `types::Edition` says whether it gives the results of SQL or those of the previous release. The definition
 //! of an even older view is still parsed, and its stored effects still apply, but compiling it fails.
@@ -43,6 +44,8 @@ mod excerpt;
 mod expression;
 mod fetch;
 mod formulas;
+mod gap_finder;
+mod gaps;
 mod groups;
 mod join_advice;
 mod join_order;
@@ -87,7 +90,10 @@ pub use definition::{
 };
 pub use effect::{Effect, RowChange, coalesce};
 pub use fetch::{FetchPage, Fetcher, row_too_large};
-pub use key::{CUT_KEY, VIEW_KEY_BYTES_MAX, hidden_prefix, hides, tag_of_text, tag_of_values, values_of_tag};
+pub use gaps::{Gap, GapSearch};
+pub use key::{
+    CUT_KEY, VIEW_KEY_BYTES_MAX, hidden_prefix, hides, split_key, tag_of_text, tag_of_values, values_of_tag,
+};
 pub use lookup::{KeyFormat, TypeProbe};
 pub use omissions::Omissions;
 pub use owner::OwnerPath;

@@ -23,6 +23,7 @@ impl Definition {
         if self.has_formulas() {
             self.whole_transactions = Some(true);
         }
+        self.on_bad_document = self.on_bad_document.in_edition(edition);
         self.check_cuts()?;
         self.with_time_zones(edition)
     }

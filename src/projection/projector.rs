@@ -12,6 +12,7 @@ use super::contribution::{Contribution, Contributor, Findings, shared_members};
 use super::decimal::Decimal;
 use super::definition::{Definition, Function, Kind};
 use super::effect::{Effect, FunctionKind, GroupValue, RowChange};
+use super::gaps::{self, GapCause};
 use super::join_side::JoinSide;
 use super::join_totals::JoinTotals;
 use super::key;
@@ -31,6 +32,11 @@ pub struct Projector {
     label: String,
     /// The tag of the group that counts its omissions, unless another step counts them.
     omissions_tag: Option<Bytes>,
+    /// The number of its step.
+    step: usize,
+    records_gaps: bool,
+    /// Whether its documents are the rows of the view's own groups.
+    reads_groups: bool,
 }
 
 /// What a projector makes of its sources.
@@ -49,7 +55,7 @@ enum ProjectorSources {
 /// All that a view stores for one document.
 #[non_exhaustive]
 pub struct Derived {
-    /// Its contributions in the order of their tags, including the one to the view's [`Omissions`].
+    /// Its contributions in the order of their tags, including the one to the view's [`Omissions`]. Its gaps follow.
     pub parts: Vec<Contribution>,
     /// If the document is bad: the reason, which names fields but contains no values.
     pub bad: Option<String>,
@@ -111,14 +117,22 @@ impl Projector {
             sources: ProjectorSources::Declared { sources: sources.into(), counts_distinct },
             tag_prefix,
             omissions_tag: None,
+            step: 0,
+            records_gaps: definition.records_gaps(edition),
+            reads_groups: false,
         })
+    }
+
+    /// Tells the projector that its documents are the rows of the view's own groups.
+    pub(crate) fn after_groups(self) -> Projector {
+        Projector { reads_groups: true, ..self }
     }
 
     /// Makes the projector count its omissions, as the step of this number.
     pub(crate) fn for_step(self, step: usize) -> Projector {
         // The step of the groups counts the documents whose values are collected.
         let counts = !matches!(self.sources, ProjectorSources::DistinctValues(_));
-        Projector { omissions_tag: counts.then(|| omissions::tag_of_step(step)), ..self }
+        Projector { omissions_tag: counts.then(|| omissions::tag_of_step(step)), step, ..self }
     }
 
     /// The key of the hidden row with the [`Omissions`] of this step. The row is absent while there are none. `None` if
@@ -130,7 +144,7 @@ impl Projector {
     /// The step that adds up the matches of a join.
     pub(crate) fn of_totals(totals: JoinTotals) -> Projector {
         let sum = |place: usize| GroupValue { name: place.to_string(), what: FunctionKind::Sum, shares_with: None };
-        let values = (0..totals.summands.len()).map(sum).collect();
+        let values = (0..totals.sum_count()).map(sum).collect();
         let tag_prefix = totals.side.tag_prefix.clone();
         let sources = ProjectorSources::Totals(Arc::new(totals));
         Projector { values, ..Projector::of_hidden_step(Kind::Aggregate, sources, tag_prefix) }
@@ -151,8 +165,18 @@ impl Projector {
     }
 
     fn of_hidden_step(kind: Kind, sources: ProjectorSources, tag_prefix: String) -> Projector {
-        let label = String::new();
-        Projector { kind, sources, tag_prefix, values: Vec::new(), parts: Vec::new(), label, omissions_tag: None }
+        Projector {
+            kind,
+            sources,
+            tag_prefix,
+            values: Vec::new(),
+            parts: Vec::new(),
+            label: String::new(),
+            omissions_tag: None,
+            step: 0,
+            records_gaps: false,
+            reads_groups: false,
+        }
     }
 
     /// The side of a join that reads this input.
@@ -166,6 +190,10 @@ impl Projector {
         if let Some(tag) = key.get(1..).filter(|tag| omissions::is_tag(tag)) {
             let rest = self.omissions_tag.as_ref().and_then(|own| tag.strip_prefix(&own[..]));
             return rest.is_some_and(|rest| rest.starts_with(b"}"));
+        }
+        // Hidden steps too record their gaps under visible tags.
+        if let Some(step) = key::split_key(key).and_then(|(_, rest)| gaps::step_of(rest)) {
+            return step == self.step;
         }
         if self.tag_prefix.is_empty() {
             return !key::has_hidden_tag(key);
@@ -207,9 +235,10 @@ impl Projector {
         }
 
         // The rows of groups come last, because they are computed from the members that have just changed.
+        let [old_parts, new_parts] = [&old_parts, &new_parts].map(|all| &all[..all.partition_point(|it| !it.is_gap())]);
         let has_group = |part: &&Contribution| self.kind_of(&part.tag) != Kind::Rekeyed;
-        let removed = old_parts.iter().filter(has_group).filter(|part| differs(part, &new_parts));
-        let added = new_parts.iter().filter(has_group).filter(|part| differs(part, &old_parts));
+        let removed = old_parts.iter().filter(has_group).filter(|part| differs(part, new_parts));
+        let added = new_parts.iter().filter(has_group).filter(|part| differs(part, old_parts));
         let mut merged = None;
         for (part, sign) in removed.map(|part| (part, -1)).chain(added.map(|part| (part, 1_i64))) {
             if self.kind_of(&part.tag) == Kind::Merged && merged.replace(&part.tag) == Some(&part.tag) {
@@ -236,7 +265,7 @@ impl Projector {
     pub(crate) fn group_change(&self, tag: &[u8], count: i64, sums: Vec<Decimal>) -> RowChange {
         match self.kind {
             _ if omissions::is_tag(tag) => omissions::group_change(count, sums),
-            Kind::Merged => RowChange::Merge { parts: self.parts.clone() },
+            Kind::Merged => RowChange::Merge { parts: self.parts.clone(), has_sole_members: self.records_gaps },
             _ => RowChange::Group { label: self.label.clone(), told: self.values.clone(), count, sums },
         }
     }
@@ -257,7 +286,9 @@ impl Projector {
             FunctionKind::Max => Some((value.members(place), true)),
             _ => None,
         });
-        extremes.chain((0..self.parts.len()).map(|part| (key::members_of_part(part), false))).collect()
+        extremes
+            .chain((0..self.parts.len()).map(|part| (key::members_of_part(part, self.records_gaps), false)))
+            .collect()
     }
 
     /// The tag of the rows that a document contributes to, or the least of several; `None` if it does not belong to the
@@ -282,7 +313,11 @@ impl Projector {
     /// Like [`Self::may_have_tag`], for all the parts of [`Self::derive`].
     #[doc(hidden)]
     pub fn may_derive_tag(&self, source: usize, value: &[u8], is_wanted: impl Fn(&[u8]) -> bool) -> bool {
-        self.omissions_tag.as_deref().is_some_and(&is_wanted) || self.may_have_tag(source, value, is_wanted)
+        // The field alone gives neither the tag of a hidden step, nor the gap of a document that a join has marked.
+        let is_unknown = !self.tag_prefix.is_empty() || value.starts_with(b"!");
+        is_unknown
+            || self.omissions_tag.as_deref().is_some_and(&is_wanted)
+            || self.may_have_tag(source, value, is_wanted)
     }
 
     /// All that the view stores for a document.
@@ -298,6 +333,14 @@ impl Projector {
             let sums = Omissions { documents: bad.is_some().into(), values: bad.is_none().into() }.sums();
             let place = parts.partition_point(|part| part.tag < *tag);
             parts.insert(place, Contribution { tag: tag.clone(), rows: Vec::new(), count: 1, sums });
+
+            if let ProjectorSources::Declared { sources, .. } = &self.sources
+                && let Some(finder) = sources.get(source).and_then(|source| source.gap_finder.as_ref())
+            {
+                let source = Some(source).filter(|_| !self.reads_groups);
+                let cause = GapCause { step: self.step, source, key, piece: None };
+                parts.extend(finder.gaps(cause, value, bad.as_deref(), &findings));
+            }
         }
         let flaw = findings.flaw.filter(|_| bad.is_none() && self.omissions_tag.is_some());
         Derived { parts, bad, flaw }

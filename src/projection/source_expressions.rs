@@ -225,6 +225,17 @@ impl SourceExpressions {
         tests.any(|test| Evaluator::new(&test, key, &document, &[], zones).test(&WHOLE_DOCUMENT).result == Some(false))
     }
 
+    /// The conditions that `&&` joins in `where`.
+    pub fn conditions(&self) -> Vec<Expression> {
+        self.condition.iter().flat_map(|condition| condition.expression.tests()).collect()
+    }
+
+    /// Computes the fields of these elements. It keeps no element if that exceeds a limit.
+    pub fn compute_for<'a>(&'a self, run: DocumentRun<'_, 'a>, elements: Vec<Element<'a>>) -> EvaluatedDocument<'a> {
+        let mut document = EvaluatedDocument { elements, computed: Vec::new() };
+        run.compute(&self.computed, &mut document).map(|()| document).unwrap_or_default()
+    }
+
     /// Selects the elements of a document, and computes their fields. An error says why the document is bad. A value
     /// that cannot be computed is null, and the fields of the run note why.
     pub fn evaluate<'a>(&'a self, run: DocumentRun<'_, 'a>) -> Result<EvaluatedDocument<'a>, String> {
@@ -238,7 +249,7 @@ impl SourceExpressions {
                 let is_whole = !condition.is_per_element && run.fields.has_list();
                 document.elements = if is_whole { vec![Element::default()] } else { run.fields.elements()? };
                 run.compute(first, &mut document)?;
-                run.select(&condition.expression, &mut document)?;
+                run.select(condition, &mut document)?;
                 if is_whole && !document.elements.is_empty() {
                     document.elements = run.fields.elements()?;
                 }
@@ -265,6 +276,7 @@ impl<'a> DocumentRun<'_, 'a> {
                 Evaluator::new(expression, self.key, self.fields.document(), &document.computed, self.zones);
             for element in if *is_per_element { elements } else { &elements[..1] } {
                 let Outcome { result, failure } = evaluator.json(element);
+                self.fields.turn_to(is_per_element.then_some(element));
                 self.note(expression, failure)?;
                 self.fields.produce(result.len())?;
                 texts.resize(element.index, String::new());
@@ -276,13 +288,15 @@ impl<'a> DocumentRun<'_, 'a> {
     }
 
     /// Keeps the elements that pass the condition. The document is bad if a failure has cost it all its elements.
-    fn select(&self, condition: &Expression, document: &mut EvaluatedDocument<'a>) -> Result<(), String> {
+    fn select(&self, named: &NamedExpression, document: &mut EvaluatedDocument<'a>) -> Result<(), String> {
+        let condition = &named.expression;
         let mut evaluator = Evaluator::new(condition, self.key, self.fields.document(), &document.computed, self.zones);
         let mut rejected = Vec::new();
         let mut is_undecided = false;
         for element in &document.elements {
             let Outcome { result, failure } = evaluator.test(element);
             let passes = result == Some(true);
+            self.fields.turn_to(named.is_per_element.then_some(element));
             self.note(condition, failure)?;
             is_undecided |= failure.is_some() || result.is_none();
             rejected.extend((!passes).then_some(element.index));

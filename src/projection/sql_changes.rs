@@ -26,7 +26,11 @@ impl Definition {
                 && (reads_no_values || self.is_list_of_orders(source))
         };
 
-        !only_counts || self.has_steps() || !self.calculations().is_empty() || !self.sources.iter().all(keeps_rows)
+        !only_counts
+            || self.has_steps()
+            || !self.calculations().is_empty()
+            || !self.sources.iter().all(keeps_rows)
+            || self.on_bad_document.is_default()
     }
 
     fn is_list_of_orders(&self, source: &Source) -> bool {
@@ -51,6 +55,7 @@ mod tests {
 
     const ORDERS_BY_USER: &str = r#"name = "orders_by_user"
         kind = "rekeyed"
+        on_bad_document = "skip"
         [[sources]]
         table = "orders"
         where = "!key.startsWith('{')"
@@ -102,7 +107,7 @@ mod tests {
                     _ => format!("kind = 'aggregate'\naggregates.n = '{aggregate}'"),
                 };
                 let source = format!("table = 't'\npartition_by = {partition}\n{}", settings.join("\n"));
-                Definition::parse(&format!("name = 'v'\n{kind}\n[[sources]]\n{source}")).ok()
+                Definition::parse(&format!("name = 'v'\non_bad_document = 'skip'\n{kind}\n[[sources]]\n{source}")).ok()
             },
         )
     }
@@ -135,7 +140,8 @@ mod tests {
     fn only_the_list_of_the_order_service_is_known_to_have_plain_values() {
         let changes = |text: &str| Definition::parse(text).expect("a definition").changes_with_sql_results();
         assert!(!changes(ORDERS_BY_USER) && !changes(&format!("{ORDERS_BY_USER}\ninclude = ['amount']")));
-        assert!(!changes("name = 'v'\nkind = 'rekeyed'\nsources = [{ table = 't', partition_by = [] }]"));
+        let plain = "name = 'v'\nkind = 'rekeyed'\nsources = [{ table = 't', partition_by = [] }]";
+        assert!(changes(plain) && !changes(&format!("{plain}\non_bad_document = 'skip'")));
 
         for (own, other) in [("orders_by_user", "mine"), ("user_id", "shop"), ("created_ms", "at"), ("'{'", "'x'")] {
             assert!(changes(&ORDERS_BY_USER.replace(own, other)), "{other}");

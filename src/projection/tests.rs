@@ -170,6 +170,13 @@ impl Stored {
     }
 }
 
+/// The gaps among the rows of a view, each with its tag.
+pub(crate) fn gaps_in(rows: &BTreeMap<Bytes, Bytes>) -> Vec<(String, crate::Gap)> {
+    let mut search = crate::GapSearch::default();
+    let tag = |key: &[u8]| String::from_utf8_lossy(crate::split_key(key).expect("a tag").0).into_owned();
+    rows.iter().filter_map(|(key, value)| Some((tag(key), search.add(key, value)?))).collect()
+}
+
 fn order(user: &str, created: u64, amount: &str, status: &str) -> String {
     format!(r#"{{"user":{{"id":{user}}},"created_ms":{created},"amount":{amount},"status":"{status}"}}"#)
 }
@@ -481,7 +488,9 @@ fn decoding_refuses_view_row_changes_that_are_too_large() {
     let back = |effect: &Effect| Effect::decode(effect.encode()).ok().as_ref() == Some(effect);
     let put = |bytes: usize| effect(RowChange::Put { rest: vec![b'/'; bytes].into(), value: Bytes::new() });
     assert!(back(&put(VIEW_KEY_BYTES_MAX - 3)) && !back(&put(VIEW_KEY_BYTES_MAX - 2)));
-    let merge = |parts: usize, bytes: usize| effect(RowChange::Merge { parts: vec!["x".repeat(bytes); parts] });
+    let merge = |parts: usize, bytes: usize| {
+        effect(RowChange::Merge { parts: vec!["x".repeat(bytes); parts], has_sole_members: false })
+    };
     assert!(back(&merge(8, 256)) && !back(&merge(9, 1)) && !back(&merge(1, 257)));
     for tag in ["", "a{", "}", &"x".repeat(VIEW_KEY_BYTES_MAX)] {
         let change = RowChange::Delete { rest: Bytes::new() };

@@ -9,7 +9,7 @@ use trivet_base::types::Edition;
 
 use super::census::Census;
 use super::contribution::Contribution;
-use super::definition::Definition;
+use super::definition::{BadDocuments, Definition};
 use super::excerpt::clipped;
 use super::expression::Expression;
 use super::join_advice::JoinUses;
@@ -42,12 +42,16 @@ impl SharedTagSearch {
     }
 
     /// The warning, if the view hides a row of the table.
-    pub fn warning(&self, table: &str, view: &str) -> Option<String> {
+    pub fn warning(&self, table: &str, view: &Definition) -> Option<String> {
         let example = self.example.as_ref()?;
+        let outcome = match view.on_bad_document {
+            BadDocuments::FailReads => "a merged view takes one row of each source, so reads of that document fail",
+            _ => "a merged view shows only the row with the smallest key, and hides the others",
+        };
         Some(format!(
-            "several rows of {table} belong to one document of {view}, such as {example}; a merged view shows only the \
-             row with the smallest key, and hides the others. To get all of them, create a view with kind = \
-             \"rekeyed\", and join the table with many = true"
+            "several rows of {table} belong to one document of {}, such as {example}; {outcome}. To get all of \
+             them, create a view with kind = \"rekeyed\", and join the table with many = true",
+            view.name
         ))
     }
 }
@@ -116,6 +120,7 @@ impl Definition {
             } = it;
             // Only the stored form of a definition is sure to have the cuts that its formulas need.
             let whole_transactions = if it.has_formulas() { Some(true) } else { *whole_transactions };
+            let on_bad_document = Some(on_bad_document).filter(|policy| !policy.is_default());
             json!({
                 "kind": kind, "on_bad_document": on_bad_document, "sources": sources, "aggregates": aggregates,
                 "order_by": order_by, "whole_transactions": whole_transactions,

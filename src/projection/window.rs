@@ -149,7 +149,7 @@ impl Window {
         }
 
         let kind = self.projector.kind_of(&part.tag);
-        if kind == Kind::Rekeyed || !is_wanted(&key::under(&part.tag, b"")) {
+        if kind == Kind::Rekeyed || part.is_gap() || !is_wanted(&key::under(&part.tag, b"")) {
             return;
         }
         self.add_to_group(part, b"");

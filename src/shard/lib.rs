@@ -86,4 +86,4 @@ pub use resizing::merging::survivors;
 pub use resizing::sample::{KeySample, SAMPLE_MAX};
 pub use resizing::splitting::{CreatedReplica, EVENTS_MAX, Home, ReplicaEvent};
 pub use state::{REQUEST_RETENTION_MS, State, request_expired, requests_from};
-pub use views::{Repair, Reset, RoundAction, RoundCommand, RoundState, ViewCommand, ViewUpdate, decode_cut};
+pub use views::{GapSlots, Repair, Reset, RoundAction, RoundCommand, RoundState, ViewCommand, ViewUpdate, decode_cut};

@@ -15,7 +15,7 @@ use crate::feeds::Feeds;
 use crate::owners::state::Ownership;
 use crate::pauses::{Pause, Pauses};
 use crate::transactions::{KeySpan, Pending};
-use crate::views::RoundState;
+use crate::views::{GapSlots, RoundState};
 
 /// How long a shard accepts repeats of a request and keeps the request's outcome, in milliseconds. This is long enough
 /// for any client's retries and for clocks that differ by minutes, and short enough that outcomes are a small part of
@@ -96,6 +96,8 @@ pub struct State {
     pub ownership: Arc<Ownership>,
     /// For a shard of a view with cuts: its cut, and the round in progress.
     pub rounds: RoundState,
+    /// For a shard of a view: where its partitions may be incomplete.
+    pub gap_slots: GapSlots,
     /// For a table that a link feeds: the claim and the positions of the link.
     pub feeds: Feeds,
     /// The shard refuses the requests of nodes whose catalog cache is older than this revision (`applying::fence`). It
@@ -266,6 +268,7 @@ impl State {
             delivery_marks: Arc::default(),
             ownership: Arc::default(),
             rounds: RoundState::default(),
+            gap_slots: GapSlots::default(),
             feeds: Feeds::default(),
             fence: Timestamp::ZERO,
             pending: Pending::default(),
@@ -378,6 +381,7 @@ impl State {
         let slots = SlotRange::of_keys(&self.start, &right.end);
         self.ownership = Arc::new(self.ownership.merged(&right.ownership, slots));
         self.rounds.append(right.rounds);
+        self.gap_slots = self.gap_slots.and(right.gap_slots);
         self.feeds.append(right.feeds, [&self.start, &right.start, &right.end]);
         self.fence = self.fence.max(right.fence);
         self.pending.append(right.pending);
@@ -422,6 +426,7 @@ impl State {
             delivery_marks: self.delivery_marks.to_log(),
             ownership: self.ownership.to_log(),
             rounds: self.rounds.to_log(),
+            gap_slots: self.gap_slots.0,
             feeds: self.feeds.to_log(),
             fence: self.fence.0,
             voided: self.pending.voided.0,
@@ -465,6 +470,7 @@ impl State {
             feeds: record.feeds.map(Feeds::from_log).unwrap_or_default(),
             fence: Timestamp(record.fence),
             rounds: RoundState::from_log(record.rounds)?,
+            gap_slots: GapSlots(record.gap_slots),
             pending: Pending::stored(Timestamp(record.voided), record.has_pending),
             joint_at: record.joint_at,
             mark: (!record.mark.is_empty()).then_some(record.mark),
@@ -489,6 +495,7 @@ mod tests {
         state.carried_until = Timestamp(5);
         state.divided_at = 4;
         state.fence = Timestamp(3);
+        state.gap_slots = GapSlots(2);
         assert_eq!(State::decode(state.encode()).unwrap(), state);
         assert!(state.owns(b"a") && state.owns(b"az") && !state.owns(b"b"));
         assert!(state.owns_all(b"a", b"b") && !state.owns_all(b"a", b"ba"));
@@ -533,7 +540,9 @@ mod tests {
         right.written.note(at(900_001));
         right.raise_horizon(at(900_000));
         let mut both = State { end: "z".into(), ..left.clone() };
+        right.gap_slots = GapSlots(4);
         both.take_past(right);
+        assert_eq!(both.gap_slots, GapSlots(4));
         assert_eq!(both.horizon, at(900_000));
         assert_eq!((both.trimmed.within(b"a", b"m"), both.trimmed.within(b"m", b"z")), (at(1), at(900_000)));
         assert_eq!(both.trimmed.within(b"l", b"n"), at(900_000));

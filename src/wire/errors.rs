@@ -10,7 +10,7 @@
 //! |---|---|---|
 //! | correct the request | EMPTY_KEY, KEY_TOO_LARGE, VALUE_TOO_LARGE, BATCH_TOO_LARGE, INVALID_REQUEST, CROSS_SHARD, REQUEST_MISMATCH, INVALID_CURSOR | INVALID_ARGUMENT |
 //! | retry here or elsewhere | NOT_LEADER, TOO_STALE, SHARD_NOT_HERE, NO_QUORUM, NOT_READY, VIEW_BEHIND, SOURCE_BEHIND | UNAVAILABLE |
-//! | remove the cause | NOT_AN_INTEGER, READ_ONLY_TABLE, PRECONDITION_FAILED, REQUEST_EXPIRED | FAILED_PRECONDITION |
+//! | remove the cause | NOT_AN_INTEGER, READ_ONLY_TABLE, PRECONDITION_FAILED, REQUEST_EXPIRED, VIEW_INCOMPLETE | FAILED_PRECONDITION |
 //! | remove the cause | TABLE_IN_USE, WRONG_CLUSTER, NOT_ENOUGH_NODES, NOT_A_DOCUMENT, CLOCKS_APART | FAILED_PRECONDITION |
 //! | choose a position inside the history window | HISTORY_TRIMMED, CURSOR_TRIMMED | OUT_OF_RANGE |
 //! | choose another name | TABLE_EXISTS, NODE_ID_TAKEN, KEY_TAKEN | ALREADY_EXISTS |
@@ -76,6 +76,7 @@ pub fn code(reason: Reason) -> Code {
         Reason::NotAnInteger
         | Reason::NotADocument
         | Reason::ClocksApart
+        | Reason::ViewIncomplete
         | Reason::ReadOnlyTable
         | Reason::PreconditionFailed
         | Reason::RequestExpired

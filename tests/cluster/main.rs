@@ -52,6 +52,7 @@ mod hot_keys;
 mod http;
 mod http_mistakes;
 mod imports;
+mod incomplete_views;
 mod joined_view_lifecycle;
 mod large_answers;
 mod leases;

@@ -41,7 +41,7 @@ async fn views_refuse_invalid_patterns_and_skip_documents_that_cost_too_much() {
     let filter = r"timestamp(doc.at).getFullYear() == 2025
         && doc.emails.all(e, e.matches(r'^[\w.+-]{1,64}@[\w.-]+$') && e in doc.emails)";
     let file = cluster.root().join("v.toml");
-    std::fs::write(&file, format!("\u{feff}{}", definition("v", filter))).expect("written");
+    std::fs::write(&file, format!("\u{feff}on_bad_document = 'skip'\n{}", definition("v", filter))).expect("written");
     let create = ["view", "create", file.to_str().expect("text"), "--wait=60s"];
     cluster.trivet(&create).ok();
     let check = client.admin().verify_view("v", None, false).await.expect("compared");

@@ -4,7 +4,7 @@
 use std::process::Command;
 
 use serde_json::json;
-use trivet_base::types::ScanBounds;
+use trivet_base::types::{Reason, ScanBounds};
 
 use crate::harness::{Cluster, binary_path, finish, root};
 use crate::load::connect;
@@ -58,9 +58,9 @@ async fn a_view_of_long_lists_is_previewed_built_in_small_pages_and_maintained()
     let verified = cluster.trivet(&["view", "verify", "v"]);
     assert!(verified.code == 0 && verified.err.contains("view v is paused"), "{verified:?}");
     cluster.trivet(&["view", "resume", "v"]).ok();
-    for (tag, rows) in [("1", 0), ("2", 201)] {
-        let found = client.table("v").scan(ScanBounds::Tag(tag.into())).collect().await.expect("readable");
-        assert_eq!(found.len(), rows, "tag {tag}");
+    for (tag, rows) in [("1", Err(Reason::ViewIncomplete)), ("2", Ok(201))] {
+        let found = client.table("v").scan(ScanBounds::Tag(tag.into())).collect().await;
+        assert_eq!(found.map(|found| found.len()).map_err(|error| error.reason), rows, "tag {tag}");
     }
     cluster.trivet(&["view", "verify", "v"]).ok();
 }

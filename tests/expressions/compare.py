@@ -204,7 +204,7 @@ class Comparison:
 
     def _create(self, kind: str, sources: list[dict[str, Any]], **more: Any) -> None:
         sources = [{"partition_by": [], **source} for source in sources]
-        definition = {"name": "v", "kind": kind, "shards": 1, "sources": sources, **more}
+        definition = {"name": "v", "kind": kind, "shards": 1, "on_bad_document": "skip", "sources": sources, **more}
         self._succeed("view", "create", self.shell.write("v.json", json.dumps(definition)), "--wait")
 
     def _view(self, kind: str, sources: list[dict[str, Any]], **more: Any) -> list[dict[str, Any]]:

@@ -133,6 +133,9 @@ reasons! {
     KeyLocked = 32, "KEY_LOCKED", BackOff;
     /// The source age of the answer is unknown, or greater than the read allows, or the first copy of the table has not ended.
     SourceBehind = 33, "SOURCE_BEHIND", Unavailable;
+    /// A partition of the view lacks a document or a value that the view cannot use: correct or delete the document that
+    /// the message names.
+    ViewIncomplete = 34, "VIEW_INCOMPLETE", Invalid;
     /// The message is meant for another cluster.
     WrongCluster = 40, "WRONG_CLUSTER", Invalid;
     /// Another live node has this id, or this id belongs to another data directory.

@@ -4,6 +4,7 @@
 //! not undo the change. A file may still add to a view, for example an aggregate, and may set its copies and history.
 
 use serde_json::Value;
+use trivet_base::types::Edition;
 use trivet_client::orders::schema::{completed_view, is_view_of_orders};
 use trivet_projection::Definition;
 use trivet_wire::proto::v1::ObjectKind;
@@ -17,8 +18,17 @@ use crate::view::serving::read_definition;
 pub fn view_to_reach(plan: &mut ApplyPlan<'_>, place: &Name, declared: &DeclaredView) -> Option<DeclaredView> {
     let name = place.get_ref();
     let existing = existing_definition(plan, name);
+
+    // Without the setting, a view skips bad documents if the feature level has no other default, or if orders say so.
+    let mut declared = declared.clone();
+    let policy = &mut declared.definition.on_bad_document;
+    *policy = policy.in_edition(Edition::of_level(plan.options.level));
+    if let Some(existing) = existing.as_ref().filter(|_| belongs_to_orders(plan, name)) {
+        *policy = policy.beside(existing.on_bad_document);
+    }
+
     if existing.as_ref().is_some_and(|existing| existing.difference(&declared.definition).is_none()) {
-        return Some(declared.clone());
+        return Some(declared);
     }
 
     let written = declared.definition.to_json();
@@ -30,7 +40,7 @@ pub fn view_to_reach(plan: &mut ApplyPlan<'_>, place: &Name, declared: &Declared
 
     // The limits on a definition may leave no space for the additions.
     let completed = completed_view(&written).and_then(|text| Definition::parse_without_expressions(&text).ok());
-    Some(DeclaredView { definition: completed.unwrap_or_else(|| declared.definition.clone()), ..*declared })
+    Some(DeclaredView { definition: completed.unwrap_or_else(|| declared.definition.clone()), ..declared })
 }
 
 /// Whether the cluster has a view of this name that orders read.

@@ -60,6 +60,7 @@ const ARCHIVE_VIEW: (&str, &str) = (
     ARCHIVE_BY_USER,
     r#"name = "orders_archive_by_user"
 kind = "rekeyed"
+on_bad_document = "skip"
 
 [[sources]]
 table = "orders_archive"
@@ -74,6 +75,7 @@ pub const VIEWS: [(&str, &str); 3] = [
         ORDERS_BY_USER,
         r#"name = "orders_by_user"
 kind = "rekeyed"
+on_bad_document = "skip"
 
 [[sources]]
 table = "orders"
@@ -86,6 +88,7 @@ order_by = ["-created_ms"]
         USER_STATS,
         r#"name = "user_stats"
 kind = "aggregate"
+on_bad_document = "skip"
 
 [[sources]]
 table = "orders"
@@ -104,6 +107,7 @@ trivet_credit = "sum(trivet_credit)"
         PRODUCTS,
         r#"name = "products"
 kind = "merged"
+on_bad_document = "skip"
 
 [[sources]]
 table = "product_base"

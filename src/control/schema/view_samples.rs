@@ -124,7 +124,7 @@ pub async fn hidden_rows(node: &Node, definition: &Definition, edition: Edition)
         let until = node.clock().now() + SAMPLE_TIME / definition.sources.len() as u32;
         let (search, _) =
             visit_rows(node, table, SharedTagSearch::ROWS_MAX, until, SharedTagSearch::default(), visit).await?;
-        warnings.extend(search.warning(table, &definition.name));
+        warnings.extend(search.warning(table, definition));
     }
     Ok(warnings)
 }

@@ -152,10 +152,20 @@ fn is_copy(table: &TableDescriptor, definition: &str, edition: Option<Edition>, 
 
 /// Whether a view has this definition of an original with this edition, apart from its name.
 pub fn is_defined_as(view: &ViewDescriptor, definition: &str, edition: Option<Edition>) -> bool {
-    match edition.is_some_and(Edition::is_retired) {
-        true => migrated(&view.definition) == migrated(definition),
-        false => named(&view.definition, "") == named(definition, ""),
+    match edition {
+        Some(edition) if edition.is_retired() => migrated(&view.definition) == migrated(definition),
+        Some(edition) if view.edition < edition => {
+            with_former_default(&view.definition) == with_former_default(definition)
+        }
+        _ => named(&view.definition, "") == named(definition, ""),
     }
+}
+
+/// A definition without its name, and with the `on_bad_document` that a mirror at the previous level adds to it.
+fn with_former_default(definition: &str) -> Value {
+    let Ok(Value::Object(mut fields)) = serde_json::from_str(&named(definition, "")) else { return definition.into() };
+    fields.entry("on_bad_document").or_insert_with(|| "skip".into());
+    Value::Object(fields)
 }
 
 /// A form of a definition that is the same before and after the migration of a retired view.

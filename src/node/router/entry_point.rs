@@ -358,6 +358,10 @@ impl Router {
                     .await
                 }
             };
+            let gaps = served.as_ref().ok().and_then(|it| self.gap_check((entry, &shard), it, level, context.deadline));
+            if let Some(check) = gaps.map(|gaps| Box::pin(gaps.of_keys(keys))) {
+                check.await?;
+            }
             self.check_claim(descriptor.table, &shard, context.beyond_cut).and(served)
         };
         let remote = || {

@@ -22,6 +22,7 @@
 //!   `view_lags`: the errors of a view that lags.
 //! - `view_cuts`: reads of a view with cuts; `fetch`: their fetched fields; `cut_scans`: one cut for all pages of a
 //!   scan.
+//! - `gaps`: fails the reads of a partition that lacks a document or a value.
 //! - `source_versions`: the versions that a view's next cut needs; `source_cuts`: how far links and mirrors let that
 //!   cut advance; `link_cuts`: the rules for links; `anchor`: the shard whose leader drives the rounds.
 //! - `source_age`: how far an answer can be behind the sources of links.
@@ -47,6 +48,7 @@ mod fetch;
 mod filtering;
 mod first_copies;
 mod freshness;
+mod gaps;
 mod link_cuts;
 mod local_views;
 mod lookup;

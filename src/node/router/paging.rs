@@ -50,7 +50,6 @@ impl Router {
         context: Context,
     ) -> Result<Answer<Page>> {
         let (mut unread, mut selection) = self.begin_page(entry, &scan)?;
-        let is_stored = *scan.bounds.unfiltered() == ScanBounds::Stored;
 
         let mut page = Page::default();
         let mut header: Option<Header> = None;
@@ -83,7 +82,7 @@ impl Router {
             };
 
             let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
-                self.scan_replica(entry.clone(), shard, descriptor, request.clone(), (is_stored, cut), context)
+                self.scan_replica(entry.clone(), shard, descriptor, request.clone(), (&scan.bounds, cut), context)
             };
             let (first, last) = if scan.reverse { (&end, &start) } else { (&start, &end) };
             let remote = || {
@@ -191,15 +190,14 @@ impl Router {
         Ok((UnreadRanges::new(scanned.ranges, scan.reverse, begun), selection))
     }
 
-    /// Reads a page from a local replica. `is_stored` says that the bounds of the scan are [`ScanBounds::Stored`].
-    /// `snapshot` is that of the scan, if it has one.
+    /// Reads a page from a local replica. `bounds` and `snapshot` are those of the whole scan.
     async fn scan_replica(
         &self,
         entry: Arc<TableEntry>,
         shard: Arc<Shard>,
         descriptor: Arc<ShardDescriptor>,
         mut request: PageRequest,
-        (is_stored, snapshot): (bool, Option<CursorCut>),
+        (bounds, snapshot): (&ScanBounds, Option<CursorCut>),
         context: Context,
     ) -> Result<Served<ShardPage>> {
         shard.load().count(&request.start);
@@ -208,15 +206,19 @@ impl Router {
         // The cursor names its table by the id, and the first page has proven that a view is fresh.
         if let Some(CursorCut { version, began_ms: Some(began_ms), .. }) = snapshot {
             let read = shard.scan_snapshot(descriptor.epoch, request, (version, began_ms), context.deadline);
-            return checked(Box::pin(read).await);
+            let served = checked(Box::pin(read).await)?;
+            let level = ReadLevel::AsOf(version);
+            return self.without_gaps((&entry, &shard), served, (bounds, level), context.deadline).await;
         }
 
         request.level = self.check_level(&entry, &shard, request.level)?;
-        if serves_sealed(&entry, &shard, request.level) {
-            return checked(Box::pin(shard.scan_sealed(request)).await);
+        let level = request.level;
+        if serves_sealed(&entry, &shard, level) {
+            let served = checked(Box::pin(shard.scan_sealed(request)).await)?;
+            return self.without_gaps((&entry, &shard), served, (bounds, level), context.deadline).await;
         }
         let Some(view) = &entry.descriptor.view else {
-            if is_stored {
+            if *bounds.unfiltered() == ScanBounds::Stored {
                 return checked(Box::pin(shard.scan_stored(descriptor.epoch, request, context.deadline)).await);
             }
             return checked(shard.scan(descriptor.epoch, request, context.deadline).await);
@@ -230,9 +232,10 @@ impl Router {
 
         let request = PageRequest { level: reached.level, ..request };
         let served = if view.has_cuts() {
-            Box::pin(self.scan_view_cut(&entry, &shard, request, context.deadline)).await?
+            Box::pin(self.scan_view_cut(&entry, &shard, request, bounds, context.deadline)).await?
         } else {
-            shard.scan(descriptor.epoch, request, context.deadline).await?
+            let served = shard.scan(descriptor.epoch, request, context.deadline).await?;
+            self.without_gaps((&entry, &shard), served, (bounds, level), context.deadline).await?
         };
         Ok(self.aged(served, reached))
     }

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use trivet_base::catalog::TableEntry;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, timeout_at};
-use trivet_base::types::{Error, ReadLevel, Reason, Result, ShardId, Timestamp, Versioned, ViewCut};
+use trivet_base::types::{Error, ReadLevel, Reason, Result, ScanBounds, ShardId, Timestamp, Versioned, ViewCut};
 use trivet_projection::{CUT_KEY, hidden_range_around, hides};
 use trivet_shard::{PageRequest, Served, Shard, ShardPage, decode_cut};
 
@@ -120,11 +120,13 @@ impl Router {
         view: &TableEntry,
         shard: &Shard,
         request: PageRequest,
+        bounds: &ScanBounds,
         deadline: Instant,
     ) -> Result<Served<ShardPage>> {
         let PageRequest { level, reverse, .. } = request;
         let cut = self.shown_cut(view, shard, level, deadline).await?;
-        let mut served = shard.scan_settled(request, cut.local, deadline).await?;
+        let served = shard.scan_settled(request, cut.local, deadline).await?;
+        let mut served = self.without_gaps((view, shard), served, (bounds, level), deadline).await?;
 
         // The client can read its cursor, so the next page begins beyond the hidden keys.
         if let Some((start, end)) = served.body.next.as_deref().and_then(hidden_range_around) {

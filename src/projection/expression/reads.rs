@@ -131,13 +131,22 @@ impl Expression {
 
     /// The conditions that `&&` joins in this one, and that read nothing but the key.
     pub fn tests_of_key(&self) -> Vec<Expression> {
+        self.tests_where(|node| !node.reads_document())
+    }
+
+    /// All conditions that `&&` joins in this one.
+    pub fn tests(&self) -> Vec<Expression> {
+        self.tests_where(|_| true)
+    }
+
+    fn tests_where(&self, is_wanted: impl Fn(&Node) -> bool) -> Vec<Expression> {
         let mut tests = Vec::new();
         let mut unread = vec![&self.root];
         while let Some(node) = unread.pop() {
             match node.operation {
                 Operation::And => unread.extend(&node.operands),
-                _ if node.reads_document() => {}
-                _ => tests.push(self.with_root(node.clone())),
+                _ if is_wanted(node) => tests.push(self.with_root(node.clone())),
+                _ => {}
             }
         }
         tests

@@ -35,7 +35,7 @@ impl ViewCost {
     pub fn of(definition: &Definition, edition: Edition) -> Result<ViewCost> {
         let plan = ViewPlan::compile(definition, edition)?;
         let describe = |step: &ViewStep| match &step.kind {
-            StepKind::Join { name, form: JoinForm::Elements { .. } } => format!("add {name} to the elements"),
+            StepKind::Join { name, form: JoinForm::Elements { .. }, .. } => format!("add {name} to the elements"),
             StepKind::Join { name, .. } => format!("join {name}"),
             StepKind::Totals { name } => format!("add up the matches of {name}"),
             StepKind::DistinctValues => "collect distinct values".to_owned(),

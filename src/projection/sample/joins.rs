@@ -67,7 +67,8 @@ impl SampledStep {
     fn next_of(name: &str, steps: &mut std::slice::Iter<'_, ViewStep>) -> SampledStep {
         let step = steps.next().expect("each join has its steps").clone();
         let form = if let StepKind::Join { form, .. } = &step.kind { form } else { &JoinForm::One };
-        SampledStep { no_matches: Matches::new(name, form), step }
+        // A sample only counts bad documents, so they need no matches.
+        SampledStep { no_matches: Matches::new(name, form, false), step }
     }
 
     fn side(&self, input: usize) -> &JoinSide {

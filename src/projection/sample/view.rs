@@ -149,7 +149,7 @@ impl ViewSample {
     /// Warns of joins and fetches that find nothing or name unknown fields, and of hidden rows of a merged view.
     pub fn warnings(&self) -> Vec<String> {
         let sources = self.definition.sources.iter().zip(&self.examined);
-        let hidden = sources.filter_map(|(source, it)| it.shared_tags.warning(&source.table, &self.definition.name));
+        let hidden = sources.filter_map(|(source, it)| it.shared_tags.warning(&source.table, &self.definition));
         self.matches().flat_map(MatchFindings::warnings).chain(hidden).collect()
     }
 

@@ -35,6 +35,8 @@ pub struct JoinPlanner<'a> {
     pub zones: &'a Arc<TimeZones>,
     /// Whether each join with `many` gets a list, and all joins keep their order. A sample needs that.
     pub keeps_lists: bool,
+    /// Whether the view records gaps, for which the joins must carry bad documents to the step of the source.
+    pub keeps_bad: bool,
 }
 
 /// A table with its joins. Only a source has more than these.
@@ -119,7 +121,7 @@ impl JoinPlanner<'_> {
             ..their_values.clone()
         };
 
-        let edition = self.edition;
+        let (edition, keeps_bad) = (self.edition, self.keeps_bad);
         let side = |role: SideRole, input: StepInput, step: usize| {
             let is_theirs = matches!(role, SideRole::Matches | SideRole::ElementResults | SideRole::Totals);
             JoinSide {
@@ -131,6 +133,7 @@ impl JoinPlanner<'_> {
                 tag_prefix: step_prefix(step),
                 kept: if is_theirs { their_needs.outermost() } else { needs.outermost() },
                 condition: None,
+                keeps_bad,
                 edition,
             }
         };
@@ -153,7 +156,7 @@ impl JoinPlanner<'_> {
         let mut our_role = SideRole::Documents;
         if let Some(target) = target {
             let sides = [side(SideRole::Elements, ours, self.steps.len()), their_side];
-            let kind = StepKind::Join { name: name.to_owned(), form };
+            let kind = StepKind::Join { name: name.to_owned(), form, keeps_bad };
             theirs = self.add(kind, vec![ours, theirs], Projector::of_join(sides));
             their_side = side(SideRole::ElementResults, theirs, self.steps.len());
             our_role = SideRole::ListOwners;
@@ -161,7 +164,8 @@ impl JoinPlanner<'_> {
         }
 
         let sides = [side(our_role, ours, self.steps.len()), their_side];
-        Ok(self.add(StepKind::Join { name: name.to_owned(), form }, vec![ours, theirs], Projector::of_join(sides)))
+        let kind = StepKind::Join { name: name.to_owned(), form, keeps_bad };
+        Ok(self.add(kind, vec![ours, theirs], Projector::of_join(sides)))
     }
 }
 

@@ -35,66 +35,93 @@ pub enum JoinForm {
 pub struct Matches {
     name: String,
     form: JoinForm,
+    keeps_bad: bool,
     count: usize,
-    /// The matches with commas between them, or why they make a document bad.
-    list: Result<Vec<u8>, String>,
+    /// The matches with commas between them.
+    list: Vec<u8>,
+    /// Why they make a document bad.
+    bad: Option<String>,
+    is_full: bool,
 }
 
 impl Matches {
-    /// Begins without matches for the join of this name.
-    pub fn new(name: &str, form: &JoinForm) -> Matches {
-        Matches { name: name.to_owned(), form: form.clone(), count: 0, list: Ok(Vec::new()) }
+    /// Begins without matches for the join of this name. With `keeps_bad`, a bad document gets the matches that fit,
+    /// also bad ones, and a document with too many gets the first.
+    pub fn new(name: &str, form: &JoinForm, keeps_bad: bool) -> Matches {
+        let name = name.to_owned();
+        Matches { name, form: form.clone(), keeps_bad, count: 0, list: Vec::new(), bad: None, is_full: false }
+    }
+
+    /// Whether the matches make a document bad.
+    pub fn is_bad(&self) -> bool {
+        self.bad.is_some()
     }
 
     /// Whether further matches make no difference.
-    pub fn is_bad(&self) -> bool {
-        self.list.is_err()
+    pub fn is_full(&self) -> bool {
+        self.is_full
     }
 
     /// Adds the next stored match.
     pub fn add(&mut self, stored: &[u8]) {
-        let Ok(list) = &mut self.list else { return };
+        if self.is_full {
+            return;
+        }
         let name = &self.name;
         self.count += 1;
+
+        let excess = match self.form {
+            JoinForm::One if self.count > 1 => Some(format!("join.{name} has several matches, but not many = true")),
+            _ if self.count > ELEMENTS_MAX => Some(format!("join.{name} has more than {ELEMENTS_MAX} matches")),
+            _ => None,
+        };
+        let (mark, fields) = without_mark(stored);
+        let mark = mark.map(|why| match self.form {
+            JoinForm::Elements { .. } => why,
+            _ => format!("a match of join.{name} is bad: {why}"),
+        });
 
         // A list that could still be split leaves space for its document.
         let is_splittable = self.form == JoinForm::Unlimited && self.count > 1;
         let bytes_max = if is_splittable { JOINED_BYTES_MAX / 2 } else { JOINED_BYTES_MAX };
-        let why = match without_mark(stored) {
-            _ if self.form == JoinForm::One && self.count > 1 => {
-                format!("join.{name} has several matches, but not many = true")
-            }
-            _ if self.count > ELEMENTS_MAX => format!("join.{name} has more than {ELEMENTS_MAX} matches"),
-            (Some(why), _) if matches!(self.form, JoinForm::Elements { .. }) => why,
-            (Some(why), _) => format!("a match of join.{name} is bad: {why}"),
-            _ if list.len() + stored.len() > bytes_max => too_large(name),
-            _ => {
-                list.extend((self.count > 1).then_some(b','));
-                return list.extend_from_slice(stored);
-            }
-        };
-        self.list = Err(why);
+        let is_too_large = self.list.len() + fields.len() > bytes_max;
+
+        let fits = excess.is_none() && !is_too_large;
+        if fits {
+            self.list.extend((self.count > 1).then_some(b','));
+            self.list.extend_from_slice(fields);
+        }
+
+        let Some(why) = excess.or(mark).or_else(|| is_too_large.then(|| too_large(name))) else { return };
+        self.bad.get_or_insert(why);
+        self.is_full = !(fits && self.keeps_bad && matches!(self.form, JoinForm::Many | JoinForm::Elements { .. }));
+        if !self.keeps_bad {
+            self.list.clear();
+        }
     }
 
-    /// A stored document with these matches. If it is bad, it has a mark instead.
+    /// A stored document with these matches. If it is bad, it has a mark.
     pub fn join(&self, stored: &Bytes) -> Bytes {
-        if without_mark(stored).0.is_some() {
-            return stored.clone();
+        let (mark, document) = without_mark(stored);
+        let bad = mark.as_deref().or(self.bad.as_deref());
+        if let Some(why) = bad.filter(|_| !self.keeps_bad) {
+            return if mark.is_some() { stored.clone() } else { marked_bad(why, stored).into() };
         }
-        let list = match &self.list {
-            Ok(list) => list,
-            Err(why) => return marked_bad(why, stored).into(),
-        };
 
-        let joined = match (&self.form, self.count) {
-            (JoinForm::One, 0) => with_field(stored, &self.name, [b"null", b"", b""]),
-            (JoinForm::One, _) => with_field(stored, &self.name, [list, b"", b""]),
-            (JoinForm::Many | JoinForm::Unlimited, _) => with_field(stored, &self.name, [b"[", list, b"]"]),
-            (JoinForm::Elements { target, many }, _) => {
-                self.join_elements(stored, list, target, *many).unwrap_or_else(|| stored.to_vec())
+        let list = &self.list[..];
+        let joined = match &self.form {
+            JoinForm::One if list.is_empty() => with_field(document, &self.name, [b"null", b"", b""]),
+            JoinForm::One => with_field(document, &self.name, [list, b"", b""]),
+            JoinForm::Many | JoinForm::Unlimited => with_field(document, &self.name, [b"[", list, b"]"]),
+            JoinForm::Elements { target, many } => {
+                self.join_elements(document, list, target, *many).unwrap_or_else(|| document.to_vec())
             }
         };
-        if joined.len() > JOINED_BYTES_MAX { marked_bad(&too_large(&self.name), stored).into() } else { joined.into() }
+        match bad {
+            _ if joined.len() > JOINED_BYTES_MAX => marked_bad(bad.unwrap_or(&too_large(&self.name)), document).into(),
+            Some(why) => marked_bad(why, &joined).into(),
+            None => joined.into(),
+        }
     }
 
     /// Gives each element of the document's list its result. `None` if the document has no list.

@@ -14,15 +14,16 @@ use crate::elements::ELEMENTS_MAX;
 #[derive(Clone, PartialEq, Eq)]
 pub struct PieceOwners {
     name: String,
+    keeps_bad: bool,
     bytes: usize,
     /// By key. `None` if they exceed the limits of a list too.
     documents: Option<BTreeMap<Bytes, Bytes>>,
 }
 
 impl PieceOwners {
-    /// Begins without documents for the join of this name.
-    pub fn new(name: &str) -> PieceOwners {
-        PieceOwners { name: name.to_owned(), bytes: 0, documents: Some(BTreeMap::new()) }
+    /// Begins without documents for the join of this name. `keeps_bad` is as for [`Matches::new`].
+    pub fn new(name: &str, keeps_bad: bool) -> PieceOwners {
+        PieceOwners { name: name.to_owned(), keeps_bad, bytes: 0, documents: Some(BTreeMap::new()) }
     }
 
     /// Whether further documents make no difference.
@@ -36,7 +37,8 @@ impl PieceOwners {
         documents.insert(key.clone(), stored.clone());
         self.bytes += key.len() + stored.len();
         if documents.len() > ELEMENTS_MAX || self.bytes > JOINED_BYTES_MAX {
-            *self = PieceOwners { bytes: 0, documents: None, name: std::mem::take(&mut self.name) };
+            self.bytes = 0;
+            self.documents = None;
         }
     }
 
@@ -47,7 +49,7 @@ impl PieceOwners {
             return BTreeMap::from([(rest.clone(), marked_bad(&why, b"{}").into())]);
         };
 
-        let mut single = Matches::new(&self.name, &JoinForm::Unlimited);
+        let mut single = Matches::new(&self.name, &JoinForm::Unlimited, self.keeps_bad);
         single.add(stored);
         let name = percent_encoded(rest);
         documents

@@ -38,7 +38,14 @@ impl ViewPlan {
         let grouped = definition.without_formulas()?;
         let visible = definition.after_groups()?;
 
-        let mut planner = JoinPlanner { steps: Vec::new(), tables: &tables, edition, zones, keeps_lists };
+        let mut planner = JoinPlanner {
+            steps: Vec::new(),
+            tables: &tables,
+            edition,
+            zones,
+            keeps_lists,
+            keeps_bad: definition.records_gaps(edition),
+        };
         let inputs = grouped.sources.iter().map(|source| planner.add_source(&grouped, source));
         let mut inputs = inputs.collect::<Result<Vec<_>>>()?;
 
@@ -61,7 +68,7 @@ impl ViewPlan {
             planner.add(
                 StepKind::Visible,
                 vec![groups],
-                Projector::of_sources(&visible, edition, zones, String::new())?,
+                Projector::of_sources(&visible, edition, zones, String::new())?.after_groups(),
             );
         } else {
             planner.add(StepKind::Visible, inputs, projector);

@@ -194,13 +194,13 @@ impl<S: Snapshots> InputReader<S> {
 
     /// If a key is the first of a join value: reads the matches, and begins a fan-out if they have changed.
     fn enter_tag(&mut self, key: &Bytes) -> Result<()> {
-        let Some((StepKind::Join { name, form }, prefix)) = &self.step else { return Ok(()) };
+        let Some((StepKind::Join { name, form, keeps_bad }, prefix)) = &self.step else { return Ok(()) };
         let Some(tagged) = up_to_tag_end(key).filter(|_| has_prefix(key, prefix)) else { return Ok(()) };
         if self.join_value.as_ref().is_some_and(|known| known.tagged == tagged) {
             return Ok(());
         }
         let tag_end = prefix_end(&tagged).expect("a tag ends with a brace");
-        let value = self.read_join_value(tagged, &tag_end, name, form)?;
+        let value = self.read_join_value(tagged, &tag_end, name, form, *keeps_bad)?;
         let documents = value.first_key(DOCUMENT);
 
         // While the documents stay the same, a changed match changes only its own pieces.
@@ -217,23 +217,31 @@ impl<S: Snapshots> InputReader<S> {
         Ok(())
     }
 
-    fn read_join_value(&self, tagged: Bytes, tag_end: &Bytes, name: &str, form: &JoinForm) -> Result<JoinValue> {
+    fn read_join_value(
+        &self,
+        tagged: Bytes,
+        tag_end: &Bytes,
+        name: &str,
+        form: &JoinForm,
+        keeps_bad: bool,
+    ) -> Result<JoinValue> {
         let first_key = |side: u8| Bytes::from([&tagged[..], &[side]].concat());
         let documents = first_key(DOCUMENT);
 
-        let mut old = Matches::new(name, form);
+        let mut old = Matches::new(name, form, keeps_bad);
         let mut new = old.clone();
         let mut unread = Some(first_key(MATCH));
         while let Some(start) = unread {
             let batch = self.snapshots.rows(&start, &documents)?;
             batch.rows.iter().flat_map(|row| &row.old).for_each(|value| old.add(value));
             batch.rows.iter().flat_map(|row| &row.new).for_each(|value| new.add(value));
-            let is_decided = new.is_bad() && (old.is_bad() || self.snapshots.begins_empty());
+            let is_decided = new.is_full() && (old.is_full() || self.snapshots.begins_empty());
             unread = batch.next.filter(|_| !is_decided);
         }
 
-        let owners =
-            |matches: &Matches| (*form == JoinForm::Unlimited && matches.is_bad()).then(|| PieceOwners::new(name));
+        let owners = |matches: &Matches| {
+            (*form == JoinForm::Unlimited && matches.is_bad()).then(|| PieceOwners::new(name, keeps_bad))
+        };
         let mut owners = [owners(&old), owners(&new)];
         let mut unread = Some(documents);
         while let Some(start) = unread.filter(|_| owners.iter().flatten().any(|owners| !owners.is_full())) {

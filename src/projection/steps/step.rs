@@ -21,6 +21,8 @@ pub enum StepKind {
         name: String,
         /// How it holds them.
         form: JoinForm,
+        /// Whether a bad document still gets its matches, because these can say which partition lacks it.
+        keeps_bad: bool,
     },
     /// The sums over the matches of each join value.
     Totals {

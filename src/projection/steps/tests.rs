@@ -1,6 +1,7 @@
 //! Compares views with steps with answers that were worked out separately, and rounds with a fresh evaluation.
 
 mod combined;
+mod gaps;
 mod previous_release;
 
 use std::collections::BTreeSet;
@@ -283,6 +284,12 @@ proptest! {
 
             run_round(&plan, &mut stored, &old, &tables, page_steps);
             prop_assert_eq!(&stored.0, &evaluate(definition, tables.clone()).stored.0);
+
+            // Each order is in its user's list, or has a gap there.
+            if definition == NESTED {
+                let rows = stored.0.keys().filter(|key| !crate::hides(key)).count();
+                prop_assert_eq!(rows + crate::tests::gaps_in(&stored.0).len(), tables[0].len());
+            }
         }
     }
 }

@@ -58,7 +58,7 @@ fn the_maximum_of_a_field_reads_the_members_of_its_minimum() {
 fn rows() -> String {
     let mut out = String::new();
     for text in [REKEYED, INCLUDING, AGGREGATE, MERGED] {
-        let definition = Definition::parse(text).expect("it is one");
+        let definition = Definition::parse(text).and_then(|it| it.for_edition(Edition::Previous)).expect("it is one");
         let mut computed = Recompute::compile(&definition, Edition::Previous).expect("it is one");
         let rows = [
             (0, &b"o/1"[..], order("42", 5, "12.50", "paid")),

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use proptest::prelude::*;
 use trivet_base::types::Edition;
 
-use super::Stored;
+use super::{Stored, gaps_in};
 use crate::key::{has_hidden_tag, hidden_prefix};
 use crate::{Definition, Effect, Projector, Recompute, coalesce, hides};
 
@@ -127,6 +127,15 @@ fn parts(base: &Base) -> Vec<(String, String)> {
     by_tag(base, |_, _| true).into_iter().map(row).collect()
 }
 
+/// The tag and the source of each document that follows another one of its source in a merged document.
+fn further_parts(base: &Base) -> Vec<(String, Option<usize>)> {
+    let mut all = Vec::new();
+    for (tag, orders) in by_tag(base, |_, _| true) {
+        all.extend(orders.windows(2).filter(|two| two[0].0 == two[1].0).map(|two| (tag.clone(), Some(two[0].0))));
+    }
+    all
+}
+
 /// The values of the rows derived from the first source, in the order that the view must have.
 fn sorted(base: &Base) -> Vec<String> {
     let mut all = Vec::new();
@@ -216,6 +225,9 @@ proptest! {
                     prop_assert_eq!(of_first.map(|(_, value)| value).collect::<Vec<_>>(), sorted(&base));
                 }
             }
+            // No bad document here has a partition.
+            let gaps: Vec<_> = gaps_in(&view.0).into_iter().map(|(tag, gap)| (tag, gap.source)).collect();
+            prop_assert_eq!(gaps, if text == PARTS { further_parts(&base) } else { Vec::new() });
             // The hidden rows must match too, byte for byte, in whatever order the sources are read.
             let mut computed = Recompute::compile(&definition, Edition::Current).expect("it is one");
             for ((source, key), value) in stored.iter().rev() {
@@ -266,5 +278,5 @@ fn deleting_an_absent_view_row_still_writes_a_deletion() {
     let effects = projector.effects(0, b"a", Some(br#"{"user":1}"#), None).effects;
     let changed = crate::apply(&effects, &Stored::default()).expect("memory");
     let keys: Vec<(&[u8], bool)> = changed.iter().map(|(key, value)| (&key[..], value.is_some())).collect();
-    assert_eq!(keys, [(&b"{1}"[..], false), (b"{1}\x01p0/a", false)]);
+    assert_eq!(keys, [(&b"{1}"[..], false), (b"{1}\x01n0/a", false)]);
 }

@@ -1,14 +1,14 @@
 //! The counts of the documents that a view leaves out.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use proptest::prelude::*;
 use trivet_base::keyspace::Layout;
 use trivet_base::types::{Edition, Partitioning, TableId};
 
-use super::Stored;
 use super::lists::definition;
+use super::{Stored, gaps_in};
 use crate::{Omissions, Projector, StoredSum, Surveyor, ViewSum, Window, coalesce};
 
 const SOURCE: &str = "partition_by = 'user'\nwhere = 'doc.weight > 0'\nfields.total = 'doc.price * 2'";
@@ -25,6 +25,8 @@ const DOCUMENTS: [(&str, u64, u64); 8] = [
     (r#"{"user":1,"weight":"1 kg"}"#, 1, 0),
     ("no JSON", 1, 0),
 ];
+/// The positions of those documents that leave a gap, each with its partition.
+const GAPS: [(usize, &str); 2] = [(2, "2"), (6, "1")];
 
 proptest! {
     #![proptest_config(ProptestConfig { cases: 60, failure_persistence: None, ..ProptestConfig::default() })]
@@ -48,6 +50,14 @@ proptest! {
             let values = table.values().map(|number| DOCUMENTS[*number].2).sum();
             let expected = Some(Omissions { documents, values }).filter(|_| documents + values > 0);
             prop_assert_eq!(view.0.get(&row_key).and_then(|row| Omissions::parse(row)), expected);
+
+            let gap_of = |(key, number): (&u8, &usize)| {
+                let (_, tag) = GAPS.iter().find(|(known, _)| known == number)?;
+                Some((tag.to_string(), trivet_base::text::show(&[*key])))
+            };
+            let found = gaps_in(&view.0).into_iter().filter(|(_, gap)| !gap.why.contains("same merged document"));
+            let found: BTreeSet<_> = found.map(|(tag, gap)| (tag, gap.key)).collect();
+            prop_assert_eq!(found, table.iter().filter_map(gap_of).collect::<BTreeSet<_>>());
         }
 
         let layout = Layout { table: TableId(1), partitioning: Partitioning::Hash };
@@ -69,6 +79,52 @@ proptest! {
         view.0.insert(row_key, r#"{"documents":99,"values":0}"#.into());
         prop_assert!(!is_right(&view.0));
     }
+}
+
+/// The partitions in which a document leaves a gap.
+fn incomplete(kind: &str, source: &str, document: &str, edition: Edition) -> Vec<String> {
+    let projector = Projector::compile(&definition(kind, source), edition).unwrap();
+    let mut view = Stored::default();
+    view.take_in(&projector.effects(0, b"k", None, Some(document.as_bytes())).effects);
+    gaps_in(&view.0).into_iter().map(|(tag, _)| tag).collect()
+}
+
+#[test]
+fn an_element_leaves_a_gap_only_in_its_own_partition() {
+    let source = "for_each = 'items'\npartition_by = 'items.shop'\nwhere = 'item.weight > 0'\n\
+                  fields.twice = 'item.price * 2'\nfields.fee = 'doc.rate * 2'\n\
+                  [aggregates]\nn = 'sum(items.n)'\ntwice = 'sum(twice)'\nfee = 'sum(fee)'";
+    let items = r#"[{"shop":"a","weight":1,"n":"x"},{"shop":"b","weight":"x"},{"shop":"c","weight":1,"price":"x"},
+        {"shop":"d","weight":1},{"shop":"e","weight":0,"n":"x"},{"weight":1,"n":"x"}]"#;
+    let gaps = |rate: &str, edition| {
+        incomplete("aggregate", source, &format!(r#"{{"rate":{rate},"items":{items}}}"#), edition)
+    };
+
+    assert_eq!(gaps("1", Edition::Current), ["a", "b", "c"]);
+    assert_eq!(gaps("true", Edition::Current), ["a", "b", "c", "d"]);
+    assert_eq!(gaps("true", Edition::Previous), [""; 0]);
+}
+
+#[test]
+fn a_document_beyond_the_limits_leaves_a_gap() {
+    let long = format!(r#"{{"user":1,"items":[{}"z"]}}"#, r#""a","#.repeat(1_000));
+    let gaps = |source: &str, document: &str| incomplete("rekeyed", source, document, Edition::Current);
+    assert_eq!(gaps("for_each = 'items'\npartition_by = 'items'", &long), ["a", "z"]);
+    assert_eq!(gaps("for_each = 'items'\npartition_by = 'user'", r#"{"user":1,"items":7}"#), ["1"]);
+}
+
+#[test]
+fn a_merged_document_cannot_take_two_elements() {
+    let source = "for_each = 'items'\npartition_by = 'items.id'\nas = 'p'\ninclude = ['items.n']";
+    let document = r#"{"items":[{"id":1,"n":1},{"id":1,"n":2},{"id":2,"n":1}]}"#;
+    assert_eq!(incomplete("merged", source, document, Edition::Current), ["1"]);
+}
+
+#[test]
+fn the_previous_level_stores_its_own_default() {
+    let stored = |edition| definition("rekeyed", SOURCE).for_edition(edition).unwrap().to_json();
+    assert!(stored(Edition::Previous).contains(r#""on_bad_document":"skip""#));
+    assert!(!stored(Edition::Current).contains("on_bad_document"));
 }
 
 #[test]

@@ -66,7 +66,7 @@ fn status(reason: Reason) -> StatusCode {
         (Unauthenticated, _) => StatusCode::UNAUTHORIZED,
         (PermissionDenied | RefusedByRule | ApprovalRequired, _) => StatusCode::FORBIDDEN,
         (TableExists | TableInUse | ReadOnlyTable | KeyTaken | NodeIdTaken, _) => StatusCode::CONFLICT,
-        (NotAnInteger | NotADocument | NotEnoughNodes | ClocksApart, _) => StatusCode::CONFLICT,
+        (NotAnInteger | NotADocument | NotEnoughNodes | ClocksApart | ViewIncomplete, _) => StatusCode::CONFLICT,
         (HistoryTrimmed | CursorTrimmed | RequestExpired, _) => StatusCode::GONE,
         (PreconditionFailed, _) => StatusCode::PRECONDITION_FAILED,
         (ValueTooLarge, _) => StatusCode::PAYLOAD_TOO_LARGE,

@@ -269,8 +269,9 @@ impl view_server::View for View {
                 let view = control.describe_view(&name).await?;
 
                 let mut difference = None;
-                if let Some(given) = given {
+                if let Some(mut given) = given {
                     let existing = Definition::parse_without_expressions(&view.definition)?;
+                    given.on_bad_document = given.on_bad_document.beside(existing.on_bad_document);
                     difference = Some(existing.difference(&given).unwrap_or_default());
                 }
                 Ok(v1::ViewInfo { difference, ..visible.view(view) })

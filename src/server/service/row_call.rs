@@ -13,8 +13,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::FutureExt;
+use trivet_base::access::{Keys, Need, Right};
 use trivet_base::runtime::{self, Instant, Wait, waiting};
-use trivet_base::types::{Error, Limits, Request, Response, Result};
+use trivet_base::types::{Error, Limits, Reason, Request, Response, Result};
 use trivet_node::router::Context;
 use trivet_node::security::Permit;
 
@@ -87,7 +88,7 @@ impl RowCall {
             if let Some(attempt) = steered.attempt {
                 edge.attempts().finish(*attempt, &result);
             }
-            self.check_source_age(edge, result?)
+            self.check_source_age(edge, result.map_err(|error| self.without_hidden_key(edge, error))?)
         }
     }
 
@@ -105,6 +106,30 @@ impl RowCall {
             edge.attempts().finish(*attempt, &result);
         }
         result
+    }
+
+    /// Removes the document that an incomplete view names, unless the caller may read all sources of the view.
+    fn without_hidden_key(&self, edge: &Edge, error: Error) -> Error {
+        let names_document = error.reason == Reason::ViewIncomplete && !self.context.forwarded;
+        let Some(permit) = self.permit.as_ref().filter(|_| names_document) else { return error };
+
+        let reads_sources = || {
+            let directory = edge.entry_point().node()?.0.directory();
+            let view = directory.table_by_name(&self.table)?.descriptor.view.as_ref()?;
+            let may_read = |table: &str| permit.meets(Need::Table(Right::Read, table, Keys::ALL));
+            let mut sources = view.sources.iter().map(|source| directory.table(*source));
+            Some(sources.all(|source| source.is_some_and(|source| may_read(&source.descriptor.name))))
+        };
+        if reads_sources() == Some(true) {
+            return error;
+        }
+
+        let text = format!(
+            "a partition of {} is incomplete, because the view cannot use a document: ask a user who may read its sources \
+             to repeat this read, and to correct the document that the error then names",
+            self.table
+        );
+        Error::new(error.reason, text)
     }
 
     fn sender(&self) -> CallSender<'_> {

@@ -153,4 +153,8 @@ impl Members for CachedRows<'_> {
     fn hold(&self, row: Bytes) -> Result<Bytes> {
         self.stored.hold(row)
     }
+
+    fn note_gap(&self, tag: &[u8]) {
+        self.stored.note_gap(tag);
+    }
 }

@@ -26,11 +26,12 @@
 //! A view with cuts gets its updates in `rounds`, and is never reset.
 //!
 //! `update` writes the rows of both kinds of views. `groups` and `known_rows` cache the groups of aggregates. `codec`
-//! and `round_codec` have the formats.
+//! and `round_codec` have the formats. `gap_slots` remembers which partitions may be incomplete.
 
 #[cfg(test)]
 mod cache_tests;
 mod codec;
+mod gap_slots;
 mod groups;
 mod known_rows;
 mod round_codec;
@@ -40,11 +41,13 @@ mod tests;
 mod update;
 
 use bytes::Bytes;
-use trivet_base::keyspace::Layout;
+use trivet_base::keyspace::{Layout, SlotRange};
 use trivet_base::types::{Outcome, Partitioning, Position, TableId, Timestamp};
+use trivet_projection::GapSearch;
 use trivet_storage as storage;
 use trivet_storage::mvcc::Version;
 
+pub use self::gap_slots::GapSlots;
 pub use self::groups::Groups;
 pub use self::round_codec::decode_cut;
 pub(crate) use self::rounds::interim_versions;
@@ -167,7 +170,7 @@ fn version(timestamp: Timestamp, value: Option<Bytes>) -> Version {
 }
 
 impl Repair {
-    fn decide(&self, timestamp: Timestamp, state: &State, scratch: &mut Scratch<'_>) -> ViewCommandResult {
+    fn decide(&self, timestamp: Timestamp, state: &mut State, scratch: &mut Scratch<'_>) -> ViewCommandResult {
         if self.seen < state.horizon {
             // Versions written after the comparison may have been trimmed, so it is unknown which rows have changed
             // since.
@@ -179,6 +182,9 @@ impl Repair {
             let newest = scratch.newest(key, Timestamp::MAX, Timestamp::ZERO)?;
             if newest.is_none_or(|newest| newest.timestamp <= self.seen) {
                 versions.push((key.clone(), version(timestamp, value.clone())));
+                if value.is_some() && layout(state.table).decode(key).is_ok_and(|key| GapSearch::examines(&key)) {
+                    state.gap_slots = state.gap_slots.and(GapSlots::of(SlotRange::slot_of(key)));
+                }
             }
         }
         Ok((outcome(versions.len() == self.rows.len(), timestamp), versions))

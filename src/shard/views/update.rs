@@ -6,11 +6,11 @@
 //!
 //! The group cache (`groups`) answers most of these reads. If it lacks only a member, one seek finds that member.
 
-use std::cell::{Ref, RefCell};
+use std::cell::{Cell, Ref, RefCell};
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use trivet_base::keyspace::{Layout, Watermarks, prefix_end};
+use trivet_base::keyspace::{Layout, Watermarks, prefix_end, slot};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Error, Reason, Result, ScanBounds, Timestamp};
 use trivet_projection::{self as projection, Effect, Members, RowChange};
@@ -18,7 +18,7 @@ use trivet_storage as storage;
 use trivet_storage::mvcc::ScanLimits;
 use trivet_storage::prefetch::PlannedRead;
 
-use super::{Groups, ViewCommandResult, ViewUpdate, layout, outcome, version};
+use super::{GapSlots, Groups, ViewCommandResult, ViewUpdate, layout, outcome, version};
 use crate::applying::scratch::Scratch;
 use crate::faults;
 use crate::state::State;
@@ -78,7 +78,7 @@ pub(super) fn write_effects(
     effects: &[Effect],
     view: &(Bytes, Bytes),
     timestamp: Timestamp,
-    state: &State,
+    state: &mut State,
     groups: &Groups,
     scratch: &mut Scratch<'_>,
 ) -> ViewCommandResult {
@@ -105,6 +105,7 @@ pub(super) fn write_effects(
 
     // The cache learns the new rows last, when nothing can refuse the update any more.
     cached.commit(&changed);
+    state.gap_slots = state.gap_slots.and(rows.gap_slots.get());
     let versions = keys.into_iter().zip(changed).map(|(key, (_, value))| (key, version(timestamp, value)));
     Ok((outcome(true, timestamp), versions.collect()))
 }
@@ -141,6 +142,8 @@ struct StoredViewRows<'a, 'b> {
     /// Whether the update merges documents. These have no totals, so the search for a member starts the scan.
     merges: bool,
     hidden: RefCell<HiddenRows>,
+    /// The slots in which the update leaves a gap.
+    gap_slots: Cell<GapSlots>,
 }
 
 /// The hidden rows of the tag that was read last.
@@ -161,6 +164,7 @@ impl<'a, 'b> StoredViewRows<'a, 'b> {
             together: effects.iter().any(Effect::reads_members),
             merges: effects.iter().any(|effect| matches!(effect.change, RowChange::Merge { .. })),
             hidden: RefCell::default(),
+            gap_slots: Cell::default(),
         }
     }
 
@@ -229,6 +233,10 @@ impl Members for StoredViewRows<'_, '_> {
 
     fn hold(&self, row: Bytes) -> Result<Bytes> {
         self.found(self.scratch.borrow_mut().spill.hold(row))
+    }
+
+    fn note_gap(&self, tag: &[u8]) {
+        self.gap_slots.set(self.gap_slots.get().and(GapSlots::of(slot(tag))));
     }
 }
 

@@ -184,3 +184,24 @@ fn a_node_that_cannot_read_the_newest_catalog_does_not_call_a_view_unknown() {
     let ended = cluster.run("--cert tls view verify new --deadline 2s");
     assert!(ended.code != 0 && !ended.said().contains("there is no"), "{ended:?}");
 }
+
+#[test]
+#[ignore = "slice cluster"]
+fn an_incomplete_view_names_its_document_only_to_readers_of_the_sources() {
+    let cluster = Secured::of(1);
+    cluster.healthy();
+    cluster.admin("table create h --hash --shards 1");
+    cluster.admin(r#"put h private-key {"user":"ana","n":"n/a"}"#);
+    let sources = "sources = [{ table = 'h', partition_by = 'user' }]";
+    cluster.write("v.toml", &format!("name = 'v'\nkind = 'aggregate'\naggregates.n = 'sum(n)'\n{sources}"));
+    cluster.admin("view create v.toml --wait=60s");
+
+    for (name, tables, is_named) in [("narrow", "v", false), ("wide", "v,h", true)] {
+        cluster.admin(&format!("role create {name} --table {tables} --allow read"));
+        cluster.token(name, name);
+        for read in ["get v {ana}", "lookup v ana"] {
+            let said = cluster.run(&format!("--ca ca --token-file {name} {read}")).said();
+            assert!(said.contains("VIEW_INCOMPLETE") && said.contains("private-key") == is_named, "{said}");
+        }
+    }
+}

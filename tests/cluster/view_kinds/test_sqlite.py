@@ -165,7 +165,9 @@ def main():
         trivet("table", "create", table, "--hash")
     store(db, orders, 0)
     for name, (kind, rest) in VIEWS.items():
-        definition = f"name = '{name}'\nkind = '{kind}'\nshards = 2\n[[sources]]\ntable = 'sql_orders'\n{rest}"
+        # Of the orders of a user, the merged view must show the first.
+        policy = "on_bad_document = 'skip'\n" if kind == "merged" else ""
+        definition = f"name = '{name}'\nkind = '{kind}'\n{policy}shards = 2\n[[sources]]\ntable = 'sql_orders'\n{rest}"
         trivet("view", "create", "-", "--wait", text=definition)
     store(db, orders[::3], 1)
     for order in orders[:6]:

@@ -18,7 +18,7 @@ use bytes::Bytes;
 use libfuzzer_sys::fuzz_target;
 use trivet_base::types::{Edition, Reason, Result};
 use trivet_projection::{
-    Definition, Effect, Members, Projector, Recompute, VIEW_KEY_BYTES_MAX, apply, coalesce, hides,
+    Definition, Effect, GapSearch, Members, Projector, Recompute, VIEW_KEY_BYTES_MAX, apply, coalesce, hides,
 };
 
 /// Memory that every input may use, whatever its length. Expressions become trees, and a document is parsed to several
@@ -78,7 +78,9 @@ fn follow((definition, edition): (&Definition, Edition), projector: &Projector, 
         if let Some(after) = after {
             let alone = projector.effects(source, KEY, None, Some(after));
             let tag = projector.tag_of(source, KEY, after);
-            let has_rows = alone.effects.iter().any(|effect| !is_counted_omission(projector, effect));
+            let is_gap = |effect: &Effect| GapSearch::default().add(&effect.key(), b"").is_some();
+            let has_rows =
+                alone.effects.iter().any(|effect| !is_counted_omission(projector, effect) && !is_gap(effect));
             assert_eq!(matches!(tag, Ok(Some(_))), has_rows);
             assert_eq!(tag.err(), alone.bad, "both must describe a bad document alike");
             assert!(alone.bad.is_none() || !has_rows);

@@ -107,7 +107,7 @@ impl ShopView {
             ShopView::ProductSales => PRODUCT_SALES,
             ShopView::BrandMargins => BRAND_MARGINS,
         };
-        format!("name = '{}'\nshards = {shards}{body}", self.name())
+        format!("name = '{}'\non_bad_document = 'skip'\nshards = {shards}{body}", self.name())
     }
 }
 

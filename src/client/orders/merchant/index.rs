@@ -30,6 +30,7 @@ pub const INDEX_VIEWS: [(&str, &str); 2] = [
         INDEX_BY_TIME,
         r#"name = "order_index_by_time"
 kind = "rekeyed"
+on_bad_document = "skip"
 
 [[sources]]
 table = "orders"
@@ -45,6 +46,7 @@ include = ["position"]
         INDEX_BY_STATUS,
         r#"name = "order_index_by_status"
 kind = "rekeyed"
+on_bad_document = "skip"
 
 [[sources]]
 table = "orders"
