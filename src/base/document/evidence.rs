@@ -4,7 +4,7 @@ use super::FILTER_TESTS_MAX;
 use super::filter::RowFilter;
 use super::json_types::JsonTypes;
 use super::predicate::Predicate;
-use super::shared_lists::{self, places};
+use super::shared_lists::{self, SharedList};
 use crate::types::{Error, Result};
 
 /// In the byte of a test: at least one row was examined.
@@ -14,8 +14,8 @@ const EXAMINED: u8 = 1 << 6;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Evidence {
     seen: [u8; FILTER_TESTS_MAX],
-    /// One bit for each test that has shared a list with an earlier one in this page. A cursor does not carry them.
-    shared_lists: u16,
+    /// Two tests that have met in one list in this page. A cursor does not carry them.
+    pub(super) shared_list: Option<SharedList>,
 }
 
 impl Evidence {
@@ -26,7 +26,7 @@ impl Evidence {
 
     /// Reads [`Evidence::to_bytes`]. All bytes are valid.
     pub fn from_bytes(bytes: [u8; FILTER_TESTS_MAX]) -> Evidence {
-        Evidence { seen: bytes, shared_lists: 0 }
+        Evidence { seen: bytes, shared_list: None }
     }
 
     /// The form that a cursor carries.
@@ -56,15 +56,9 @@ impl Evidence {
         paths.map(|path| format!("no examined row has the field {path}: check its name in the filter")).collect()
     }
 
-    /// A warning for each test that a row of this page may have passed by another element than an earlier test.
-    pub fn shared_lists(&self, filter: &RowFilter<'_>) -> Vec<String> {
-        let tests = places(self.shared_lists).map(|place| &filter.tests()[place]);
-        tests.map(shared_lists::warning).collect()
-    }
-
-    /// Notes a row that has passed. `in_lists` has a bit for each test whose path has led through a list.
-    pub(super) fn note_passed_row(&mut self, tests: &[Predicate<'_>], in_lists: u16) {
-        self.shared_lists |= shared_lists::find(tests, in_lists);
+    /// Refuses, with `INVALID_REQUEST`, two tests that a row of this page could pass by different elements of one list.
+    pub fn check_lists(&self, filter: &RowFilter<'_>) -> Result<()> {
+        self.shared_list.map_or(Ok(()), |pair| Err(shared_lists::refusal(filter.tests(), pair)))
     }
 
     pub(super) fn note(&mut self, place: usize, found: JsonTypes) {

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use super::evidence::Evidence;
 use super::json_types::JsonTypes;
 use super::predicate::{Predicate, SortText};
-use super::shared_lists::places;
+use super::shared_lists::{self, SharedList, places};
 use super::{DEPTH_MAX, FILTER_TESTS_MAX, path, scan};
 use crate::types::{Error, FieldTest, Result};
 
@@ -70,35 +70,37 @@ impl<'a> RowFilter<'a> {
 
     /// Whether a value is a JSON object that passes all tests. Adds the types at the paths to `evidence`.
     pub fn passes(&self, value: &[u8], evidence: &mut Evidence) -> bool {
-        let findings = self.in_document(value);
+        let findings = self.in_document(value, &mut evidence.shared_list);
         let mut passes = findings.is_some();
-        let mut in_lists = 0;
         for (place, (test, bits)) in self.tests.iter().zip(findings.unwrap_or_default().to_le_bytes()).enumerate() {
             let found = JsonTypes::from_bits(bits);
             let has_met_list = bits & MET_LIST != 0;
             evidence.note(place, found);
             passes &= test.passes(found, bits & MATCHED != 0, has_met_list);
-            in_lists |= u16::from(has_met_list) << place;
-        }
-
-        if passes {
-            evidence.note_passed_row(&self.tests, in_lists);
         }
         passes
     }
 
-    /// `None` if the bytes are no JSON object, or are nested too deeply.
-    fn in_document(&self, json: &[u8]) -> Option<Findings> {
+    /// `None` if the bytes are no JSON object, or are nested too deeply. `shared` gets two tests that meet in a list.
+    fn in_document(&self, json: &[u8], shared: &mut Option<SharedList>) -> Option<Findings> {
         std::str::from_utf8(json).ok()?;
         let start = Some(scan::blank_end(json, 0)).filter(|&start| json.get(start) == Some(&b'{'))?;
         let tests = (0..self.tests.len()).fold(0, |tests, place| tests | (1 << place));
-        let (findings, end) = self.in_value(json, start, DEPTH_MAX, ActivePaths { tests, ..ActivePaths::default() })?;
+        let paths = ActivePaths { tests, ..ActivePaths::default() };
+        let (findings, end) = self.in_value(json, start, DEPTH_MAX, paths, shared)?;
         (scan::blank_end(json, end) == json.len()).then_some(findings)
     }
 
     /// The findings in the value that begins at `at`, and the position after it. `None` if the value is invalid or has
     /// over `depth` levels.
-    fn in_value(&self, json: &[u8], at: usize, depth: usize, paths: ActivePaths) -> Option<(Findings, usize)> {
+    fn in_value(
+        &self,
+        json: &[u8],
+        at: usize,
+        depth: usize,
+        paths: ActivePaths,
+        shared: &mut Option<SharedList>,
+    ) -> Option<(Findings, usize)> {
         if paths.tests == 0 {
             return Some((0, scan::value_end(json, at, depth)?));
         }
@@ -108,9 +110,10 @@ impl<'a> RowFilter<'a> {
         let (mut findings, end) = if is_scalar {
             (0, scan::value_end(json, at, depth)?)
         } else {
-            self.in_container(json, at, depth.checked_sub(1)?, paths)?
+            self.in_container(json, at, depth.checked_sub(1)?, paths, shared)?
         };
 
+        let mut in_list = 0;
         for place in paths.places() {
             let test = &self.tests[place];
             if self.next_step(paths, place).is_none() {
@@ -119,17 +122,27 @@ impl<'a> RowFilter<'a> {
             }
             if found == JsonTypes::LIST && self.means_all_elements(paths, place) {
                 findings |= finding(place, MET_LIST);
+                in_list |= 1 << place;
             }
             // An element that lacks the field counts like one that holds null there.
             if test.takes_null() && findings & finding(place, u8::MAX) == 0 {
                 findings |= finding(place, MATCHED);
             }
         }
+
+        *shared = shared.or_else(|| shared_lists::find(&self.tests, in_list));
         Some((findings, end))
     }
 
     /// Like [`Self::in_value`], for the members of an object or a list. They may have `depth` levels.
-    fn in_container(&self, json: &[u8], start: usize, depth: usize, paths: ActivePaths) -> Option<(Findings, usize)> {
+    fn in_container(
+        &self,
+        json: &[u8],
+        start: usize,
+        depth: usize,
+        paths: ActivePaths,
+        shared: &mut Option<SharedList>,
+    ) -> Option<(Findings, usize)> {
         let is_object = json.get(start) == Some(&b'{');
         let close = if is_object { b'}' } else { b']' };
         let mut findings = 0;
@@ -155,7 +168,7 @@ impl<'a> RowFilter<'a> {
                 inner
             };
 
-            let (inside, end) = self.in_value(json, at, depth, inner)?;
+            let (inside, end) = self.in_value(json, at, depth, inner, shared)?;
             findings |= inside;
             index += 1;
             at = scan::blank_end(json, end);

@@ -73,16 +73,18 @@ impl<'a> PageFilter<'a> {
         CursorEvidence::new(self.tests, self.evidence.to_bytes()).add_to(&cursor)
     }
 
-    /// Adds the warnings to a page that has its cursor. Fails at the end of a scan that has compared across types.
+    /// Adds the warnings to a page that has its cursor. Fails if two tests have met in one list, and at the end of a
+    /// scan that has compared across types.
     pub(super) fn finish(&self, page: &mut Page) -> Result<()> {
+        self.evidence.check_lists(&self.filter)?;
+
         let missing = distinct(self.evidence.missing_fields(&self.filter));
-        page.warnings = distinct(self.evidence.shared_lists(&self.filter));
         if page.cursor.is_some() {
             page.provisional_warnings = missing;
             return Ok(());
         }
 
-        page.warnings.extend(missing);
+        page.warnings = missing;
         self.evidence.check_types(&self.filter)
     }
 }
@@ -149,15 +151,21 @@ mod tests {
     }
 
     #[test]
-    fn two_tests_that_can_pass_by_different_elements_get_a_warning() {
-        let list = [r#"{"items": [{"n": 1}, {"n": 9}]}"#];
-        for (tests, warnings) in [
-            (["items.n > 4", "items.n < 6"], 1),
-            (["items.n = 1", "items.n = 9"], 0),
-            (["items.n = 1", "items.n != 2"], 0),
+    fn two_tests_that_can_pass_by_different_elements_are_refused() {
+        let rows = [r#"{"items": [{"n": 1}, {"n": 9}], "a": {"tags": ["x"], "sizes": [1]}}"#];
+        for tests in [["items.n > 4", "items.n < 6"], ["items.n = 1", "items.m = 2"]] {
+            let refusal = pages(&tests, &rows).expect_err("a refusal");
+            assert!(refusal.message.contains("different elements"), "{tests:?}: {refusal}");
+        }
+
+        for tests in [
+            ["items.n = 1", "items.n = 9"],
+            ["items.n = 1", "items.n != 2"],
+            ["items.1.n > 4", "items.1.n < 10"],
+            ["a.tags = x", "a.sizes = 1"],
         ] {
-            let found = pages(&tests, &list).expect("pages");
-            assert_eq!((found[0].count, found[0].warnings.len()), (1, warnings), "{tests:?}");
+            let found = pages(&tests, &rows).expect("pages");
+            assert_eq!((found[0].count, found[0].warnings.len()), (1, 0), "{tests:?}");
         }
     }
 }
