@@ -15,6 +15,12 @@ pub fn is_leftover(name: &str) -> bool {
     is_staging(name) || has_mark(name, REPLACED)
 }
 
+/// The name that a table or view will have after its restore, or had before it was replaced.
+pub fn name_in_use(name: &str) -> &str {
+    let marked = [STAGING, REPLACED].into_iter().find(|mark| has_mark(name, mark));
+    marked.and_then(|mark| name.rsplit_once(mark)).map_or(name, |(in_use, _)| in_use)
+}
+
 /// Whether a name ends with this mark and a number.
 fn has_mark(name: &str, mark: &str) -> bool {
     name.rsplit_once(mark).is_some_and(|(_, end)| !end.is_empty() && end.bytes().all(|c| c.is_ascii_hexdigit()))

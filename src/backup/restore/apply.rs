@@ -129,6 +129,12 @@ impl Restore<'_> {
             }
         }
 
+        // The owners follow the rows, because the writes of foreign rows would need notices. They precede the views,
+        // because they decide which of these get cuts.
+        for table in &plan.tables {
+            self.change_locality(table, table.owner_change()).await?;
+        }
+
         for view in plan.views.iter().filter(|view| view.names.begun.is_none()) {
             let Names { name, staging, .. } = &view.names;
             let request = plan.new_view(view);
@@ -141,11 +147,6 @@ impl Restore<'_> {
                 created => created,
             };
             ids.insert(staging, created.map_err(|error| BackupError::from(error).about(name))?.table.table.id);
-        }
-
-        // The owners come last, because the writes of foreign rows would need notices.
-        for table in &plan.tables {
-            self.change_locality(table, table.owner_change()).await?;
         }
         Ok(ids)
     }

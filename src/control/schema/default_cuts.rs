@@ -7,6 +7,7 @@
 
 use trivet_base::catalog::Directory;
 use trivet_base::types::{Edition, ViewDescriptor};
+use trivet_client::leftovers::name_in_use;
 use trivet_client::orders::schema::is_view_of_orders;
 use trivet_projection::{BadDocuments, Definition, OwnerPath};
 
@@ -19,13 +20,19 @@ pub(super) fn desired(directory: &Directory, view: &ViewDescriptor, edition: Edi
 
     definition.whole_transactions.is_none()
         && definition.on_bad_document != BadDocuments::Stop
-        && !is_view_of_orders(&view.definition)
+        && !belongs_to_orders(definition.clone())
         && !can_be_local(directory, view, &definition)
 }
 
 /// Whether a view must be rebuilt to gain or lose its cuts.
 pub(super) fn are_outdated(directory: &Directory, view: &ViewDescriptor) -> bool {
     view.ready && view.default_cuts != desired(directory, view, view.edition)
+}
+
+/// Whether orders read the view, or will after a restore has renamed it.
+fn belongs_to_orders(mut definition: Definition) -> bool {
+    definition.name = name_in_use(&definition.name).to_owned();
+    is_view_of_orders(&definition.to_json())
 }
 
 /// Whether the view is partitioned by the owner of its source. A link suspends the owner. So does a mirror, but its views
