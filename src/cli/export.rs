@@ -47,7 +47,9 @@ enum ExportFormat {
     Csv,
 }
 
-/// Writes all rows of a table, as they are at one moment, to a file or to the standard output.
+/// Writes all rows of a table to a file or to the standard output.
+///
+/// The output shows the table at one moment.
 ///
 /// Only you may read FILE. If its name ends in .gz, it is gzipped. If an export to a file is interrupted, run the same
 /// command again to continue it.

@@ -29,14 +29,15 @@ use crate::replicas::{
     StoredAsk, TransferAsk, Vitals,
 };
 use crate::router::{
-    CutAtAsk, FetchAsk, MirrorCutAsk, NewestAsk, NewestOfOneAsk, SurveyAsk, WakeDriverAsk, answer_one, answer_several,
+    CutAtAsk, FetchAsk, MirrorCutAsk, NewestAsk, NewestOfOneAsk, PinAsk, SurveyAsk, WakeDriverAsk, answer_one,
+    answer_several,
 };
 use crate::rules::{CountAsk, DemandAsk, RowBytesAsk, TrialAsk};
 use crate::security::CallersAsk;
 use crate::transactions::{CommitRecordAsk, PartnersAsk, TablePair};
 use crate::views::{
-    AwaitWriteAsk, CensusAsk, DocumentsAsk, OmissionsAsk, PinAsk, ProgressAsk, ROUND_COMMAND, RoundPageAsk,
-    RoundStatusAsk, StopsAsk, VIEW_COMMAND, VerifyAsk, WatermarksAsk,
+    AwaitWriteAsk, CensusAsk, DocumentsAsk, OmissionsAsk, ProgressAsk, ROUND_COMMAND, RoundPageAsk, RoundStatusAsk,
+    StopsAsk, VIEW_COMMAND, VerifyAsk, WatermarksAsk,
 };
 
 /// Tells the leader of a shard to mark a log position, so that every replica can compute its checksum at this position.

@@ -360,7 +360,7 @@ fn ends(tests: &[(usize, &FieldTest)], order: &OrderBy, edition: Edition) -> Res
         if test.operand.trim_ascii() == b"null" {
             return refuse("have null as a bound: use a text, a number, true or false");
         }
-        if is_amount_in_text(&test.operand) && !order.is_extreme {
+        if edition.gives_sql_results() && is_amount_in_text(&test.operand) && !order.is_extreme {
             let remedy = order_as_numbers(&test.path);
             return refuse(&format!(
                 "have an amount in a text as a bound, but texts sort by their characters: give a number, and {remedy}"

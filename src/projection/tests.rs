@@ -336,7 +336,7 @@ fn view_rows_have_the_documented_keys_and_values() {
 fn the_canonical_json_of_a_view_definition_is_stable() {
     assert_eq!(
         Definition::parse(REKEYED).expect("one").to_json(),
-        r#"{"name":"orders_by_user","kind":"rekeyed","shards":4,"on_bad_document":"skip","sources":[{"table":"orders","where":"doc.status != 'test'","partition_by":"user.id","order_by":["-created_ms","amount"]}]}"#
+        r#"{"name":"orders_by_user","kind":"rekeyed","shards":4,"sources":[{"table":"orders","where":"doc.status != 'test'","partition_by":"user.id","order_by":["-created_ms","amount"]}]}"#
     );
     for text in [REKEYED, INCLUDING, AGGREGATE, MERGED] {
         let definition = Definition::parse(text).expect("it is one");

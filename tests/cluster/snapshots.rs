@@ -13,7 +13,7 @@ const KEYS: [&str; 6] = ["{a}1", "{a}2", "{a}3", "b", "c", "d"];
 
 async fn start(table_options: &str) -> (Region, Client) {
     let shop = Region::new("shop", Cluster::of_nodes(1, Node::relax_timers)).await;
-    shop.run(&format!("table create t --hash --shards 3 {table_options}")).ok();
+    shop.run(format!("table create t --hash --shards 3 {table_options}").trim_end()).ok();
     let client = shop.cluster.default_client().await;
     put_all(&client, "old").await;
     (shop, client)

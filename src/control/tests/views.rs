@@ -10,8 +10,8 @@ use trivet_wire::admin::NewView;
 
 use super::*;
 
-const DEFINITION: &str =
-    r#"{"name": "v", "kind": "rekeyed", "shards": 1, "sources": [{"table": "t", "partition_by": "user"}]}"#;
+const DEFINITION: &str = r#"{"name": "v", "kind": "rekeyed", "shards": 1, "whole_transactions": false,
+    "sources": [{"table": "t", "partition_by": "user"}]}"#;
 const DOCUMENTS: u64 = 40;
 const SETTLED_AFTER: Duration = Duration::from_secs(2);
 /// Interval at which maintenance applies changes under client load.
@@ -205,6 +205,7 @@ fn view_maintenance_is_notified_of_awaited_requests_from_any_node() {
 fn create_counting_view(house: &House, name: &str) {
     let definition = format!(
         r#"{{"name": "{name}", "kind": "aggregate", "shards": 8, "aggregates": {{"n": "count"}},
+            "whole_transactions": false,
             "sources": [{{"table": "t", "partition_by": "user"}}]}}"#
     );
     house.ask(3, async |control| control.create_view(NewView::of(&definition)).await).expect("created");

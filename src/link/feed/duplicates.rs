@@ -6,7 +6,7 @@
 //!
 //! A stopped table is stale and gets no rows, like any table that waits. It is copied again once no key is left.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -15,6 +15,7 @@ use trivet_base::types::ScanBounds;
 
 use super::feeder::Feeder;
 use super::position::CopyCause;
+use super::suspects::{SUSPECTS_MAX, Suspects};
 use super::writer::{FeedWriter, KEY_CHARS_SHOWN};
 use crate::context::Failure;
 
@@ -22,35 +23,6 @@ use crate::context::Failure;
 const MOVE_MAX: Duration = Duration::from_secs(10);
 /// The pause between two look-ups of the same keys.
 const LOOK_UP_WAIT: Duration = Duration::from_millis(250);
-/// Maximum number of keys that a writer remembers, and that one round looks up. A scan finds the others.
-const SUSPECTS_MAX: usize = 256;
-
-/// The keys that several source tables may have.
-#[derive(Default)]
-pub struct Suspects {
-    /// The keys of the collisions since the last check.
-    keys: BTreeSet<Bytes>,
-    /// Whether only a scan of the table finds all suspects.
-    are_unknown: bool,
-    /// The key that has stopped the table, if this start has seen it.
-    proven: Option<Bytes>,
-}
-
-impl Suspects {
-    /// The suspects at a start. `is_due` says that an earlier start has left some unchecked.
-    pub fn at_start(is_due: bool) -> Suspects {
-        Suspects { are_unknown: is_due, ..Suspects::default() }
-    }
-
-    /// Notes that a further table has a key.
-    pub fn add(&mut self, key: &Bytes) {
-        if self.keys.len() < SUSPECTS_MAX {
-            self.keys.insert(key.clone());
-        } else {
-            self.are_unknown = true;
-        }
-    }
-}
 
 /// A key with two source tables that have it.
 struct Duplicate {

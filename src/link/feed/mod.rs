@@ -12,7 +12,7 @@
 //! | `position` | what each range stores: its cursors, and the plan of the link |
 //! | `ranges` | claims the ranges, and sends each its part of a batch |
 //! | `origins` | decides between source tables that have the same key |
-//! | `duplicates` | stops the table while they keep having it |
+//! | `suspects`, `duplicates` | stops the table while they keep having it |
 //! | `servers` | calls the sources |
 //! | `suitability` | checks their tables against the definition |
 //! | `schemas` | follows their schemas, and waits for missing tables |
@@ -79,6 +79,7 @@ mod shared_keys;
 mod start;
 mod stream;
 mod suitability;
+mod suspects;
 mod sweep;
 mod unfinished;
 mod views;

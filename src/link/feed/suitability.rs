@@ -113,13 +113,13 @@ pub fn warn(sources: &PartSources, schemas: &Schemas) {
 
     let is_renamed = |name: &String| exclusions.renamed().any(|(column, _)| column.eq_ignore_ascii_case(name));
     let is_copied = |name: &String| schemas.iter().flatten().any(|schema| schema.layout.has(name));
-    let is_unasked =
+    let is_unlisted =
         |name: &&String| !(part.lists(name) || part.link.excludes(name) || is_renamed(name) || is_copied(name));
-    let unasked: BTreeSet<&String> = all_columns(schemas).filter(is_unasked).collect();
-    if part.included.is_empty() && !unasked.is_empty() {
-        let shown = Vec::from_iter(unasked.iter().take(SHOWN_COLUMNS_MAX).map(|name| format!("'{name}'"))).join(", ");
+    let unlisted: BTreeSet<&String> = all_columns(schemas).filter(is_unlisted).collect();
+    if part.included.is_empty() && !unlisted.is_empty() {
+        let shown = Vec::from_iter(unlisted.iter().take(SHOWN_COLUMNS_MAX).map(|name| format!("'{name}'"))).join(", ");
         let more =
-            if unasked.len() > SHOWN_COLUMNS_MAX { format!(" ({} in all)", unasked.len()) } else { String::new() };
+            if unlisted.len() > SHOWN_COLUMNS_MAX { format!(" ({} in all)", unlisted.len()) } else { String::new() };
         warnings.push(format!(
             "the documents omit columns that are new or look like secrets: {shown}{more}. To copy one, list all wanted \
              columns in `tables.{}.include`, and run `trivet link alter`; otherwise add them to `to.exclude`",

@@ -11,7 +11,7 @@ use trivet_base::runtime::{Instant, spawn};
 use trivet_base::types::{TableId, Timestamp};
 
 use super::entry_point::Router;
-use crate::views::{PIN_INTERVAL, PinAsk};
+use super::pins::{PIN_INTERVAL, PinAsk};
 
 /// A version gets a pin this long before it leaves the history.
 const PIN_AHEAD_MS: u64 = 60_000;

@@ -14,7 +14,7 @@
 //!   changes together to all ranges of the view that are at the same position in the source (`feed`), and slows down
 //!   under client load (`throttle`). `delivery` sends a page to the ranges that it changes, `marks` stores how far
 //!   all ranges have come, and `positions` finds out where they continue.
-//! - `rounds` maintains the views with cuts, which have no workers. `pins` keeps the history that they need.
+//! - `rounds` maintains the views with cuts, which have no workers.
 //! - `expiry` deletes the expired rows of sources, so that they leave the views. `expiries` knows which are next.
 //! - `shards` sends commands to the shards of a view, and reads their watermarks.
 //! - `lag` measures how far views lag behind their sources, and `problems` reports those that lag or have stopped.
@@ -44,7 +44,6 @@ mod meter;
 pub mod metrics;
 mod omissions;
 mod page;
-mod pins;
 mod positions;
 mod problems;
 mod progress;
@@ -66,7 +65,6 @@ pub use bad_documents::{BadDocument, Stops, StopsAsk};
 pub use census::{CensusAsk, Censuses, SourceCensus};
 pub use omissions::OmissionCounts;
 pub(crate) use omissions::OmissionsAsk;
-pub(crate) use pins::{PIN_INTERVAL, PinAsk};
 pub(crate) use progress::ProgressAsk;
 pub use progress::verify_on;
 pub use projector::on_view_thread;

@@ -9,11 +9,11 @@ use parking_lot::Mutex;
 use trivet_base::runtime::{sleep, timeout};
 use trivet_base::types::{Error, NodeId, Reason, Result, TableId};
 
-use super::pins::{PIN_INTERVAL, PinAsk};
 use super::readings::SourceReading;
 use super::verify::{Comparison, ShardChecks, ShardMoment, VERIFY_TIMEOUT, VerifyAsk};
 use crate::membership::Member;
 use crate::peers::ask::{Question, encode};
+use crate::router::{PIN_INTERVAL, PinAsk};
 
 /// Interval at which a caller asks for the progress.
 const INTERVAL: Duration = Duration::from_secs(10);

@@ -272,7 +272,7 @@ mod tests {
 
     async fn ask(http: &Http, path: &str) -> (u16, String) {
         let mut stream = TcpStream::connect(http.address()).await.expect("it listens");
-        let request = format!("GET {path} HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n");
+        let request = format!("GET {path} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n");
         stream.write_all(request.as_bytes()).await.expect("it reads");
         let mut answer = String::new();
         stream.read_to_string(&mut answer).await.expect("it answers text");

@@ -22,8 +22,7 @@ use super::documents::entry_of;
 use super::idle::await_write;
 use super::round::{RoundProgress, ViewRound, send_to_each};
 use crate::membership::Member;
-use crate::router::{SourceVersions, WantedCut, anchor_of};
-use crate::views::pins::{PIN_INTERVAL, PinAsk};
+use crate::router::{PIN_INTERVAL, PinAsk, SourceVersions, WantedCut, anchor_of};
 use crate::views::projector::CompiledView;
 use crate::views::{ChangeViewAsk, metrics};
 

@@ -185,7 +185,10 @@ fn a_join_can_use_a_computed_field() {
 fn a_null_or_an_unusable_value_in_the_condition_of_a_join_is_no_match() {
     let parcels = [json!(900), json!(null), json!("900 g")].map(|grams| json!({"order": 1, "grams": grams}));
     let source = "join.parcels = { table = 'theirs', on = { order = 'id' }, many = true, where = 'doc.grams > 0' }";
-    let view = evaluate(&definition("rekeyed", "", source), vec![table(&[json!({"id": 1})]), table(&parcels)]);
+    let view = evaluate(
+        &definition("rekeyed", "on_bad_document = 'skip'", source),
+        vec![table(&[json!({"id": 1})]), table(&parcels)],
+    );
     assert_eq!(values(&view), json!([{"id": 1, "parcels": [parcels[0]]}]));
     assert_eq!(omissions(&view), Omissions { documents: 0, values: 1 });
 }

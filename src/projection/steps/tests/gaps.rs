@@ -73,7 +73,7 @@ fn a_value_that_a_join_cannot_use_reaches_the_partition() {
 #[test]
 fn a_gap_of_a_group_lies_under_its_partition() {
     let sales =
-        [json!([{"user": "a", "k": 1, "n": "n/a"}, {"user": "b", "k": 1, "n": 1}, {"user": "c", "k": [], "n": 1}])];
+        [json!([{"user": "a", "k": 1, "n": "n/a"}, {"user": "b", "k": 1, "n": 1}, {"user": "c", "k": {}, "n": 1}])];
     assert_eq!(gaps(SUM, "partition_by = 'user'\ngroup_by = ['k']", &sales), ["a 0", "c 2"]);
     assert_eq!(gaps(SUM, "partition_by = []\ngroup_by = ['user']", &sales), ["all 0"]);
 

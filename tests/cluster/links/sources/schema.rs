@@ -123,7 +123,7 @@ async fn tables_of_postgres_join_and_leave_one_slot() {
     tables_join_and_leave_one_stream(Engine::Postgres).await;
 }
 
-async fn no_column_arrives_unasked(engine: Engine) {
+async fn no_column_arrives_by_itself(engine: Engine) {
     let Some(schema) = Schema::start(engine).await else { return };
     let site = &schema.site;
     let fields = || ["card", "total", "password", "note"].map(|field| schema.fields("orders", field)).join(" ");
@@ -166,14 +166,14 @@ async fn no_column_arrives_unasked(engine: Engine) {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice databases"]
-async fn no_column_of_mariadb_arrives_unasked() {
-    no_column_arrives_unasked(Engine::Mariadb).await;
+async fn no_column_of_mariadb_arrives_by_itself() {
+    no_column_arrives_by_itself(Engine::Mariadb).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice databases"]
-async fn no_column_of_postgres_arrives_unasked() {
-    no_column_arrives_unasked(Engine::Postgres).await;
+async fn no_column_of_postgres_arrives_by_itself() {
+    no_column_arrives_by_itself(Engine::Postgres).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
