@@ -63,6 +63,20 @@ impl<'a> Cell<'a> {
     }
 }
 
+/// How a column with cells of several types gets one type.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mix {
+    /// Its only texts are [placeholders](is_placeholder), which become null.
+    Placeholders,
+    /// All its cells become text.
+    Text,
+}
+
+/// Whether R, pandas, a database or a spreadsheet writes this text for a missing value.
+pub fn is_placeholder(text: &str) -> bool {
+    ["", "na", "n/a", "#n/a", "nan", "null", "\\n"].iter().any(|known| text.trim().eq_ignore_ascii_case(known))
+}
+
 /// The decimal mark that a number shows, such as the comma in `12,50`. `None` for `1,234`, which has two meanings.
 pub fn shown_mark(text: &str) -> Option<Mark> {
     let text = text.trim();

@@ -33,6 +33,7 @@ pub(crate) mod splitter;
 mod table;
 mod totals;
 
+use std::collections::BTreeMap;
 use std::io::IsTerminal;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -45,6 +46,7 @@ use trivet_base::runtime::{Clock, Task, spawn_blocking};
 use trivet_base::types::Template;
 use trivet_client::bulk::RowWriter;
 
+use self::cell::Mix;
 use self::check::{CheckedFile, check};
 use self::input::Input;
 use self::load::{ImportPosition, LoadOutcome, RowLoader};
@@ -235,7 +237,7 @@ struct Findings {
     /// How values were read.
     notes: Vec<String>,
     /// The CSV columns whose values have several types.
-    mixed: Vec<String>,
+    mixed: BTreeMap<String, Mix>,
     /// Whether the rows are changes, as links write them.
     are_changes: bool,
 }

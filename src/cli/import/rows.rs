@@ -1,5 +1,6 @@
 //! Reads the rows of a file as keys and values: CSV with a header, JSON documents, or the output of `trivet export`.
 
+use std::collections::BTreeMap;
 use std::io::{self, Read};
 use std::path::Path;
 use std::sync::Arc;
@@ -8,7 +9,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use bytes::Bytes;
 use trivet_base::types::Template;
 
-use super::cell::Mark;
+use super::cell::{Mark, Mix};
 use super::decode::{DecodedText, Encoding};
 use super::documents::Documents;
 use super::header::column_names;
@@ -66,8 +67,8 @@ pub struct Shape {
     pub mapped: Vec<String>,
     /// CSV columns that stay text if the file has them.
     pub optional_text: Vec<String>,
-    /// CSV columns that become text, because their values have several types.
-    pub mixed: Vec<String>,
+    /// CSV columns whose cells have several types.
+    pub mixed: BTreeMap<String, Mix>,
     /// JSON: an object that begins with a list of this name only wraps the documents in that list.
     pub wrapper: Option<&'static str>,
     /// JSON: the path of the lists whose elements are the documents.
@@ -196,10 +197,10 @@ impl Rows {
     }
 
     /// The CSV columns whose values so far have several types, and that [`Shape::mixed`] must therefore name.
-    pub fn mixed_columns(&self) -> Vec<String> {
+    pub fn mixed_columns(&self) -> BTreeMap<String, Mix> {
         match &self.source {
             RowParser::Table(table) => table.mixed_columns(),
-            RowParser::Documents(_) => Vec::new(),
+            RowParser::Documents(_) => BTreeMap::new(),
         }
     }
 
@@ -462,12 +463,12 @@ mod tests {
     }
 
     #[test]
-    fn an_imported_column_with_several_types_becomes_text() {
-        let table = "id,zip,flag,n\n1,01569,TRUE,\n2,80331,1,2\n3,,,3\n";
+    fn an_imported_column_with_several_types_gets_one() {
+        let table = "id,zip,flag,n\n1,01569,TRUE,NA\n2,80331,1,2\n3,,,3\n";
         let mut rows = Rows::new(table.as_bytes(), csv()).expect("a header");
         while rows.next().is_some() {}
         let mixed = rows.mixed_columns();
-        assert_eq!(mixed, ["zip", "flag"]);
+        assert_eq!(Vec::from_iter(mixed.keys()), ["flag", "n", "zip"]);
 
         let values: Vec<String> = good(table, Shape { mixed, ..csv() }).into_iter().map(|(_, value)| value).collect();
         let expected = [
@@ -476,6 +477,14 @@ mod tests {
             r#"{"id":3,"zip":null,"flag":null,"n":3}"#,
         ];
         assert_eq!(values, expected);
+    }
+
+    #[test]
+    fn a_line_between_rows_that_can_be_a_row_or_totals_is_refused() {
+        let table = "brand,n\nShell,2\nBP,3\nTotal,5\nEsso,4\n";
+        let mut rows = Rows::new(table.as_bytes(), shape(Format::Csv, "{brand}")).expect("a header");
+        let errors: Vec<String> = std::iter::from_fn(|| rows.next()).filter_map(Result::err).collect();
+        assert!(matches!(&errors[..], [error] if error.starts_with("line 5: the line above")), "{errors:?}");
     }
 
     #[test]
@@ -489,6 +498,7 @@ mod tests {
             ("id;name;amount\n1;tea;1.000,50\n2;cup;2,25\n;Summe:;1.002,75\n", "2 3"),
             ("brand,n\nShell,3\nAral,4\nGRAND TOTAL,7\n", "2 3"),
             ("zone,shop,n\nE,a,1\nE,b,2\nE Total,,3\nW,c,5\nW Total,,5\nGrand Total,,8\n", "2 3 5"),
+            ("id,name,n\n1,a,2\n2,b,3\nGrand Total,2 items,5\n", "2 3"),
             ("name,n\na,1\nb,2\nc,4\n,7\n", "2 3 4"),
             // These only resemble totals.
             ("brand,n\nShell,3\nAral,4\nTotal,5\n", "2 3 4"),

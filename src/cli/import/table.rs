@@ -1,9 +1,11 @@
 //! Reads the rows of a CSV file. Each row becomes a document with typed fields. In a file that `trivet export` wrote,
 //! each row contains a key and its value instead.
 
+use std::collections::BTreeMap;
+
 use bytes::Bytes;
 
-use super::cell::{Cell, DecimalMark, Unclear, shown_mark};
+use super::cell::{Cell, DecimalMark, Mix, Unclear, is_placeholder, shown_mark};
 use super::decode::DecodedText;
 use super::header::{CsvColumn, CsvLayout, SEPARATORS, has_line, reader};
 use super::records::{LineCounter, Records, skip_line};
@@ -15,6 +17,8 @@ use crate::common::{text, time};
 const MIXED_NAMED_MAX: usize = 10;
 const UNCLEAR_TOTALS: &str = "the line looks like totals, but it does not have the sums of the rows above; remove it, \
                               or move it directly below the header if it is a row";
+const AFTER_UNCLEAR_TOTALS: &str =
+    "the line above can be totals or a row; remove it, or move it directly below the header if it is a row";
 
 /// The rows of a CSV file.
 pub struct CsvRows {
@@ -37,8 +41,10 @@ struct ColumnTypes {
     name: String,
     name_json: String,
     as_text: bool,
-    /// Whether [`Shape::mixed`] names the column.
-    is_known_mixed: bool,
+    /// What [`Shape::mixed`] says about the column.
+    known_mix: Option<Mix>,
+    /// Whether it has a text that cannot stand for a missing value.
+    has_words: bool,
     /// The first lines with a text, a number and a boolean.
     first_lines: [Option<u64>; 3],
 }
@@ -57,7 +63,7 @@ impl CsvRows {
             ColumnTypes {
                 name_json: serde_json::Value::from(&*name).to_string(),
                 as_text: shape.is_text(&name),
-                is_known_mixed: shape.mixed.contains(&name),
+                known_mix: shape.mixed.get(&name).copied(),
                 name,
                 ..ColumnTypes::default()
             }
@@ -89,11 +95,12 @@ impl CsvRows {
                     let line = self.reader.get_ref().line();
                     let row = match self.kind_of_line(shape) {
                         LineKind::Row => self.row(shape, line),
-                        LineKind::Totals => {
+                        LineKind::Totals | LineKind::TotalsIfLast => {
                             self.totals.get_or_insert((0, line)).0 += 1;
                             continue;
                         }
                         LineKind::Unclear => Err(UNCLEAR_TOTALS.to_owned()),
+                        LineKind::AfterUnclear => Err(AFTER_UNCLEAR_TOTALS.to_owned()),
                     };
                     return Some((row.map_err(|error| format!("line {line}: {error}")), true));
                 }
@@ -178,8 +185,12 @@ impl CsvRows {
             {
                 self.header.decimal = DecimalMark::Known(mark);
             }
-            tally.add(&cell, line);
-            let cell = if tally.is_known_mixed && cell != Cell::Null { Cell::Text(plain) } else { cell };
+            tally.add(&cell, line, in_key(&tally.name));
+            let cell = match (tally.known_mix, cell) {
+                (_, Cell::Null) | (Some(Mix::Placeholders), Cell::Text(_)) => Cell::Null,
+                (Some(Mix::Text), _) => Cell::Text(plain),
+                (_, cell) => cell,
+            };
 
             if document.len() > 1 {
                 document.push(',');
@@ -226,8 +237,8 @@ impl CsvRows {
     }
 
     /// The columns whose values so far have several types.
-    pub fn mixed_columns(&self) -> Vec<String> {
-        self.tallies.iter().filter(|tally| tally.is_mixed()).map(|tally| tally.name.clone()).collect()
+    pub fn mixed_columns(&self) -> BTreeMap<String, Mix> {
+        self.tallies.iter().filter_map(|tally| Some((tally.name.clone(), tally.mix()?))).collect()
     }
 
     /// Notes for the user about how the values were interpreted.
@@ -238,8 +249,11 @@ impl CsvRows {
                 format!("left out {} of totals, first line {first}", text::count(count, "line"))
             }));
 
-        let mixed: Vec<&ColumnTypes> = self.tallies.iter().filter(|tally| tally.is_known_mixed).collect();
+        let mixed: Vec<&ColumnTypes> = self.tallies.iter().filter(|tally| tally.known_mix.is_some()).collect();
         notes.extend(mixed.iter().take(MIXED_NAMED_MAX).map(|tally| {
+            if tally.known_mix == Some(Mix::Placeholders) {
+                return format!("column '{}' has null for its cells such as NA", tally.name);
+            }
             let kinds = ["text", "a number", "a boolean"].into_iter().zip(tally.first_lines);
             let kinds: Vec<String> =
                 kinds.filter_map(|(kind, line)| Some(format!("{kind} on line {}", line?))).collect();
@@ -247,14 +261,18 @@ impl CsvRows {
         }));
 
         if mixed.len() > MIXED_NAMED_MAX {
-            notes.push(format!("the same holds for another {}", text::count(mixed.len() - MIXED_NAMED_MAX, "column")));
+            notes.push(format!(
+                "another {} had cells of several types",
+                text::count(mixed.len() - MIXED_NAMED_MAX, "column")
+            ));
         }
         notes
     }
 }
 
 impl ColumnTypes {
-    fn add(&mut self, cell: &Cell<'_>, line: u64) {
+    fn add(&mut self, cell: &Cell<'_>, line: u64, is_in_key: bool) {
+        self.has_words |= matches!(cell, Cell::Text(text) if is_in_key || !is_placeholder(text));
         let kind = match cell {
             Cell::Null => return,
             Cell::Text(_) => 0,
@@ -264,8 +282,12 @@ impl ColumnTypes {
         self.first_lines[kind].get_or_insert(line);
     }
 
-    fn is_mixed(&self) -> bool {
-        self.first_lines.iter().flatten().count() > 1
+    fn mix(&self) -> Option<Mix> {
+        match self.first_lines.map(|line| line.is_some()) {
+            [true, true, false] | [true, false, true] if !self.has_words => Some(Mix::Placeholders),
+            [true, true, _] | [true, _, true] | [_, true, true] => Some(Mix::Text),
+            _ => None,
+        }
     }
 }
 

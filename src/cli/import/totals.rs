@@ -48,6 +48,10 @@ pub enum LineKind {
     Totals,
     /// It has the label and the form of totals, but other numbers.
     Unclear,
+    /// It has the sums, but also the form of a row, such as that of a brand `Total`. Only as the last line is it totals.
+    TotalsIfLast,
+    /// It follows such a line.
+    AfterUnclear,
 }
 
 /// The sums of the rows so far.
@@ -55,6 +59,7 @@ pub enum LineKind {
 pub struct ColumnSums {
     columns: Vec<ColumnSum>,
     rows: u64,
+    must_end: bool,
 }
 
 #[derive(Clone, Default)]
@@ -70,7 +75,8 @@ impl ColumnSums {
     /// Judges the next line, and adds it to the sums if it is a row.
     pub fn add(&mut self, cells: &[Cell<'_>]) -> LineKind {
         self.columns.resize(self.columns.len().max(cells.len()), ColumnSum::default());
-        let kind = self.judge(cells);
+        let kind = if self.must_end { LineKind::AfterUnclear } else { self.judge(cells) };
+        self.must_end = kind == LineKind::TotalsIfLast;
         if kind != LineKind::Row {
             self.columns.iter_mut().for_each(|column| column.section = 0.0);
             return kind;
@@ -96,11 +102,12 @@ impl ColumnSums {
 
         let rest = || cells.iter().zip(&self.columns).skip(first + usize::from(has_label));
         let values = rest().filter(|(cell, _)| **cell != Cell::Null).count();
+        let sums = rest().filter(|(cell, column)| number(cell).is_some_and(|number| column.has_sum(number))).count();
         if values == 0 || rest().any(|(cell, _)| is_word(cell)) {
-            return LineKind::Row;
+            let is_label_among_numbers = has_label && !self.columns[first].has_text;
+            return if is_label_among_numbers && sums > 0 { LineKind::Totals } else { LineKind::Row };
         }
 
-        let sums = rest().filter(|(cell, column)| number(cell).is_some_and(|number| column.has_sum(number))).count();
         if !has_label {
             let is_totals = sums == values && !self.columns[0].has_gaps && self.rows >= UNLABELLED_ROWS_MIN;
             return if is_totals { LineKind::Totals } else { LineKind::Row };
@@ -108,11 +115,13 @@ impl ColumnSums {
 
         let has_new_gap = cells.iter().zip(&self.columns).any(|(cell, column)| *cell == Cell::Null && !column.has_gaps);
         let is_unlike_rows = has_new_gap || !self.columns[first].has_text;
+        let is_one_word = matches!(cells[first], Cell::Text(label) if !label.trim().contains(' '));
         match is_unlike_rows {
             true if sums > 0 => LineKind::Totals,
             true => LineKind::Unclear,
-            false if sums == values && self.rows > 1 => LineKind::Totals,
-            false => LineKind::Row,
+            false if sums < values || self.rows == 1 => LineKind::Row,
+            false if is_one_word => LineKind::TotalsIfLast,
+            false => LineKind::Totals,
         }
     }
 }

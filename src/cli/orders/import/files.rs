@@ -65,7 +65,7 @@ impl<'a> InputFile<'a> {
             // The next reader stops at the same error, and reports it.
             while let Some(Ok(_)) = rows.next() {}
             shape.mixed = rows.mixed_columns();
-            shape.mixed.retain(|column| !mapping.interprets(column));
+            shape.mixed.retain(|column, _| !mapping.interprets(column));
         }
         self.file.rows(shape).map_err(about)
     }
