@@ -60,7 +60,7 @@ enum ExportFormat {
 pub struct Args {
     /// Name of the table
     table: String,
-    /// Output file; without it, rows are written to the standard output
+    /// Output file; without it or with -, rows are written to the standard output
     file: Option<PathBuf>,
     /// Output format [default: from the file name, otherwise jsonl]
     #[arg(long, value_enum)]
@@ -95,7 +95,8 @@ struct ExportPosition {
 }
 
 /// Runs `export`.
-pub async fn run(args: Args, global: &Global) -> Ended {
+pub async fn run(mut args: Args, global: &Global) -> Ended {
+    args.file.take_if(|path| path.as_os_str() == "-");
     let csv_name = |path: &PathBuf| {
         let name = path.to_string_lossy().to_ascii_lowercase();
         name.strip_suffix(".gz").unwrap_or(&name).ends_with(".csv")

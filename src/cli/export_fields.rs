@@ -7,7 +7,7 @@ use serde_json::Value;
 use serde_json::value::RawValue;
 use trivet_base::catalog::change::SYSTEM_TABLE;
 use trivet_base::document::DEPTH_MAX;
-use trivet_base::types::{Comparison, Error, FieldTest, Reason, ScanBounds, ScanRequest};
+use trivet_base::types::{Comparison, Error, FieldTest, Reason, Row, ScanBounds, ScanRequest};
 use trivet_client::Table;
 
 use crate::common::exit::{Ended, Stop};
@@ -19,9 +19,12 @@ type Fields<'a> = BTreeMap<String, &'a RawValue>;
 /// A path names a field that the elements of a list have, but no element.
 struct InElements;
 
-/// Refuses a field that the definition of a view rules out.
+/// Number of rows in which an export looks for its fields before it begins.
+const SAMPLE_ROWS: usize = 1_000;
+
+/// Refuses a field that the definition of a view rules out, and warns of one that may be misspelt.
 pub async fn check(table: &Table, prefix: Option<&str>, fields: &[String]) -> Ended<()> {
-    if table.name() == SYSTEM_TABLE {
+    if table.name() == SYSTEM_TABLE || fields.is_empty() {
         return Ok(());
     }
 
@@ -34,7 +37,20 @@ pub async fn check(table: &Table, prefix: Option<&str>, fields: &[String]) -> En
             return Err(error.into());
         }
     }
+
+    let bounds = prefix.map_or(ScanBounds::All, |prefix| ScanBounds::Prefix(prefix.to_owned().into()));
+    let sample =
+        table.scan_with(ScanRequest { bounds, rows_max: SAMPLE_ROWS, ..ScanRequest::default() }).next_page().await;
+    let rows = sample.ok().flatten().map(|page| page.body.rows).unwrap_or_default();
+    for field in fields.iter().filter(|field| !rows.is_empty() && rows.iter().all(|row| lacks(row, field))) {
+        eprintln!("warning: no examined row has the field {field}: check its name in --fields");
+    }
     Ok(())
+}
+
+fn lacks(row: &Row, path: &str) -> bool {
+    let fields = serde_json::from_slice::<Fields<'_>>(row.value.as_deref().unwrap_or_default());
+    fields.is_ok_and(|fields| matches!(in_object(&fields, path, DEPTH_MAX), Ok(None)))
 }
 
 /// The error with which the nodes refuse a filter on this path. The export itself reports all other failures.

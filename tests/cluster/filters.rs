@@ -346,6 +346,8 @@ async fn a_view_refuses_filters_conditions_and_exports_that_cannot_work_and_a_mi
     assert_refused(&cluster, &["export", "mine", "--format", "csv", "--fields", "id,day"], "no field day");
     let exported = cluster.trivet(&["export", "mine", "--format", "csv", "--fields", "id,note,line.order"]).ok();
     assert!(exported.contains(",4,,4\n"), "{exported}");
+    let misspelt = cluster.trivet(&["export", "orders", "-", "--format", "csv", "--fields", "id,Day"]);
+    assert!(misspelt.out.starts_with("key,id,Day") && misspelt.err.contains("has the field Day"), "{misspelt:?}");
 }
 
 /// Six orders of the user 1, on three days. Only the fourth has a line.
