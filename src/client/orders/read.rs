@@ -364,10 +364,12 @@ pub(super) fn two_places(sum: &str) -> String {
     }
 }
 
-/// Returns the header with the greater age, and gives it the greater source age. An unknown age counts as the greatest.
+/// Returns the header with the greater age, and gives it the greater source age. An unknown age counts as the greatest,
+/// unless `other` is a later page of the same snapshot.
 pub(super) fn older(one: Header, other: Header) -> Header {
     let age = |header: &Header| header.age.unwrap_or(Duration::MAX);
-    let (mut older, newer) = if age(&other) > age(&one) { (other, one) } else { (one, other) };
+    let is_later_page = other.age.is_none() && other.as_of == one.as_of;
+    let (mut older, newer) = if age(&other) > age(&one) && !is_later_page { (other, one) } else { (one, other) };
     older.include_source_age(newer.source_age);
     older
 }
