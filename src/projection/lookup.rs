@@ -7,7 +7,7 @@ use std::borrow::Cow;
 
 use bytes::Bytes;
 use serde_json::value::RawValue;
-use trivet_base::document::{JsonTypes, Number, pass_all};
+use trivet_base::document::{JsonTypes, Number, pass_all, unordered_date};
 use trivet_base::types::{Comparison, Edition, Error, FieldTest, Lookup, Reason, Result, ViewKey, percent_decoded};
 
 use super::definition::{Definition, Kind};
@@ -360,6 +360,9 @@ fn ends(tests: &[(usize, &FieldTest)], order: &OrderBy, edition: Edition) -> Res
         if test.operand.trim_ascii() == b"null" {
             return refuse("have null as a bound: use a text, a number, true or false");
         }
+        if let Some(cause) = text_in(&test.operand).and_then(unordered_date) {
+            return Err(Error::invalid(cause));
+        }
         if edition.gives_sql_results() && is_amount_in_text(&test.operand) && !order.is_extreme {
             let remedy = order_as_numbers(&test.path);
             return refuse(&format!(
@@ -388,8 +391,12 @@ fn ends(tests: &[(usize, &FieldTest)], order: &OrderBy, edition: Edition) -> Res
 
 /// Whether an operand is a decimal text with a fraction, which filters and expressions compare as a number.
 fn is_amount_in_text(operand: &[u8]) -> bool {
-    let text = operand.trim_ascii().strip_prefix(b"\"").and_then(|rest| rest.strip_suffix(b"\""));
-    text.is_some_and(|text| text.contains(&b'.') && Number::in_text(text).is_some())
+    text_in(operand).is_some_and(|text| text.contains(&b'.') && Number::in_text(text).is_some())
+}
+
+/// The bytes between the quotes of an operand that is a text.
+fn text_in(operand: &[u8]) -> Option<&[u8]> {
+    operand.trim_ascii().strip_prefix(b"\"")?.strip_suffix(b"\"")
 }
 
 /// The remedy for a field that holds decimal texts.

@@ -16,6 +16,8 @@ pub struct Evidence {
     seen: [u8; FILTER_TESTS_MAX],
     /// Two tests that have met in one list in this page. A cursor does not carry them.
     pub(super) shared_list: Option<SharedList>,
+    /// A bound, and the types that it could not order in a row of this page that no other test excludes.
+    pub(super) unordered: Option<(usize, JsonTypes)>,
 }
 
 impl Evidence {
@@ -26,7 +28,7 @@ impl Evidence {
 
     /// Reads [`Evidence::to_bytes`]. All bytes are valid.
     pub fn from_bytes(bytes: [u8; FILTER_TESTS_MAX]) -> Evidence {
-        Evidence { seen: bytes, shared_list: None }
+        Evidence { seen: bytes, ..Evidence::default() }
     }
 
     /// The form that a cursor carries.
@@ -56,9 +58,20 @@ impl Evidence {
         paths.map(|path| format!("no examined row has the field {path}: check its name in the filter")).collect()
     }
 
-    /// Refuses, with `INVALID_REQUEST`, two tests that a row of this page could pass by different elements of one list.
-    pub fn check_lists(&self, filter: &RowFilter<'_>) -> Result<()> {
-        self.shared_list.map_or(Ok(()), |pair| Err(shared_lists::refusal(filter.tests(), pair)))
+    /// Refuses, with `INVALID_REQUEST`, a page with a row for which the filter has no certain result: two tests could pass
+    /// by different elements of a list, or a bound has met a value of another type.
+    pub fn check_page(&self, filter: &RowFilter<'_>) -> Result<()> {
+        if let Some(pair) = self.shared_list {
+            return Err(shared_lists::refusal(filter.tests(), pair));
+        }
+
+        let Some((place, found)) = self.unordered else { return Ok(()) };
+        let test = &filter.tests()[place];
+        let cause = |rows| found.mismatch(test.operand_types, &test.written.path, rows).unwrap_or_default();
+        Err(Error::invalid(match is_answered(test, JsonTypes::from_bits(self.seen[place])) {
+            true => format!("{}, correct these rows, or exclude them with !=", cause("some rows")),
+            false => cause("the examined rows"),
+        }))
     }
 
     pub(super) fn note(&mut self, place: usize, found: JsonTypes) {

@@ -71,14 +71,22 @@ impl<'a> RowFilter<'a> {
     /// Whether a value is a JSON object that passes all tests. Adds the types at the paths to `evidence`.
     pub fn passes(&self, value: &[u8], evidence: &mut Evidence) -> bool {
         let findings = self.in_document(value, &mut evidence.shared_list);
-        let mut passes = findings.is_some();
+        let mut may_pass = findings.is_some();
+        let mut unordered = None;
         for (place, (test, bits)) in self.tests.iter().zip(findings.unwrap_or_default().to_le_bytes()).enumerate() {
             let found = JsonTypes::from_bits(bits);
-            let has_met_list = bits & MET_LIST != 0;
             evidence.note(place, found);
-            passes &= test.passes(found, bits & MATCHED != 0, has_met_list);
+            if test.has_no_order_with(found) {
+                unordered = Some((place, found));
+            } else {
+                may_pass &= test.passes(found, bits & MATCHED != 0, bits & MET_LIST != 0);
+            }
         }
-        passes
+
+        if may_pass {
+            evidence.unordered = evidence.unordered.or(unordered);
+        }
+        may_pass && unordered.is_none()
     }
 
     /// `None` if the bytes are no JSON object, or are nested too deeply. `shared` gets two tests that meet in a list.

@@ -17,6 +17,7 @@
 //! the tests (`predicate`), and `evidence` finds those that cannot work.
 
 mod compare;
+mod dates;
 mod evidence;
 mod filter;
 mod json_types;
@@ -32,6 +33,7 @@ mod tests;
 mod tree;
 
 pub use compare::{TestedField, check_test, holds, passes, tested_fields};
+pub use dates::unordered_date;
 pub use evidence::Evidence;
 pub use filter::{RowFilter, pass_all};
 pub use json_types::JsonTypes;

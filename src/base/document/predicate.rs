@@ -1,7 +1,8 @@
 //! One test of a filter, parsed once for all rows.
 //!
 //! The results are those of SQL, as in the expressions of views. A stored null and a missing field are the same, and pass
-//! only a test for null. A number and a decimal text compare as numbers. Other values of different types pass no test.
+//! only a test for null. A number and a decimal text compare as numbers. Other values of different types are unequal, and
+//! have no order.
 
 use std::borrow::Cow;
 use std::cmp::Ordering;
@@ -9,6 +10,7 @@ use std::cmp::Ordering;
 use serde_json::value::RawValue;
 
 use super::compare::check_operand;
+use super::dates::unordered_date;
 use super::json_types::JsonTypes;
 use super::number::Number;
 use super::{FILTER_VALUES_MAX, path, scan};
@@ -61,6 +63,9 @@ impl<'a> Predicate<'a> {
                 Some(number) => test.numbers.push(number),
                 None if operand.starts_with(b"\"") => {
                     let text = scan::decode_string(operand);
+                    if let Some(cause) = unordered_date(&text).filter(|_| is_bound(written.comparison)) {
+                        return Err(refuse(cause));
+                    }
                     test.decimal_texts.extend(Number::in_text(&text).is_some().then(|| text.clone()));
                     test.texts.push(compared_text(text, sort_text));
                 }
@@ -149,15 +154,25 @@ impl<'a> Predicate<'a> {
             Comparison::Absent => present.is_empty(),
             // In a list, the test means `NOT EXISTS`, which is never unknown.
             Comparison::NotEqual if has_met_list || values.is_empty() => !has_matched,
-            Comparison::NotEqual => !has_matched && values - present != values,
+            Comparison::NotEqual => !has_matched && !present.is_empty(),
             _ => has_matched,
         }
+    }
+
+    /// Whether the test is a bound, and a row has values at its path, but none that the bound can be compared with.
+    pub(super) fn has_no_order_with(&self, found: JsonTypes) -> bool {
+        let values = found - JsonTypes::NULL - JsonTypes::LIST;
+        is_bound(self.written.comparison) && !values.is_empty() && self.operand_types - values == self.operand_types
     }
 
     /// Whether null is an operand. It stands for a missing field too.
     pub(super) fn takes_null(&self) -> bool {
         self.operand_types.contains(JsonTypes::NULL)
     }
+}
+
+fn is_bound(comparison: Comparison) -> bool {
+    matches!(comparison, Comparison::Less | Comparison::LessOrEqual | Comparison::Greater | Comparison::GreaterOrEqual)
 }
 
 fn number_in(decimal_text: &[u8]) -> Number<'_> {

@@ -176,6 +176,9 @@ fn operand_of(value: &str) -> Result<Bytes> {
     if value.starts_with(['\'', '"']) || [" ", "&&", "||"].iter().any(|sign| value.contains(sign)) {
         return Err(Error::invalid("put a text in double quotes, and give each condition separately"));
     }
+    if value.eq_ignore_ascii_case("null") {
+        return Err(Error::invalid(format!("write null in lower case, or put the text {value} in double quotes")));
+    }
     Ok(serde_json::Value::from(value).to_string().into())
 }
 
@@ -199,7 +202,9 @@ mod tests {
             assert_eq!(text.parse(), Ok(FieldTest { path: path.into(), comparison, operand: operand.into() }));
         }
         let lists = ["a in", "a in (1,2)", "a in [b,c]", "a in b,", "a in b c", "a in 'b'", "a = [1]", "a is in b"];
-        for wrong in ["", "absent", "a is absent", "!a", "a ! 1", "a !== 1", "a > 1 and b < 2"].iter().chain(&lists) {
+        for wrong in
+            ["", "absent", "a is absent", "!a", "a ! 1", "a !== 1", "a = NULL", "a > 1 and b < 2"].iter().chain(&lists)
+        {
             assert!(wrong.parse::<FieldTest>().is_err(), "{wrong}");
         }
     }

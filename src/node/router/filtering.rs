@@ -73,10 +73,10 @@ impl<'a> PageFilter<'a> {
         CursorEvidence::new(self.tests, self.evidence.to_bytes()).add_to(&cursor)
     }
 
-    /// Adds the warnings to a page that has its cursor. Fails if two tests have met in one list, and at the end of a
+    /// Adds the warnings to a page that has its cursor. Fails if a row had no certain result, and at the end of a
     /// scan that has compared across types.
     pub(super) fn finish(&self, page: &mut Page) -> Result<()> {
-        self.evidence.check_lists(&self.filter)?;
+        self.evidence.check_page(&self.filter)?;
 
         let missing = distinct(self.evidence.missing_fields(&self.filter));
         if page.cursor.is_some() {
@@ -145,9 +145,13 @@ mod tests {
         let error = pages(&["a > x"], &["{}", r#"{"a": 1}"#, "{}"]).expect_err("only numbers");
         assert!(error.message.contains("a holds numbers"), "{error}");
 
-        let odd = pages(&["a > 1"], &[r#"{"a": "none"}"#, r#"{"a": 2}"#, r#"{"a": true}"#]).expect("pages");
-        assert_eq!(odd.iter().map(|page| page.count).sum::<u64>(), 1);
-        assert_eq!(warning_counts(&odd), [(0, 0); 3]);
+        let odd = [r#"{"a": "none"}"#, r#"{"a": 2}"#, r#"{"a": true}"#];
+        let equal = pages(&["a = 2"], &odd).expect("pages");
+        assert_eq!(equal.iter().map(|page| page.count).sum::<u64>(), 1);
+        assert_eq!(warning_counts(&equal), [(0, 0); 3]);
+        assert!(
+            pages(&["a > 1"], &odd[1..]).is_err_and(|error| error.message.contains("a holds booleans in some rows"))
+        );
     }
 
     #[test]

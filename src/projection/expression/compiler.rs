@@ -4,6 +4,7 @@
 //! and its documents are compared with those of the newest edition.
 
 use cel::common::ast::{CallExpr, ComprehensionExpr, EntryExpr, Expr, IdedExpr, LiteralValue, operators};
+use trivet_base::document::unordered_date;
 use trivet_base::types::{Error, Result};
 
 use super::evaluator::value_of;
@@ -243,6 +244,12 @@ impl Compiler<'_> {
         if let (operators::INDEX, Some(field)) = (name, operands.get(1).and_then(Node::literal_text).map(str::to_owned))
         {
             return self.select(operands.swap_remove(0), &field);
+        }
+
+        if matches!(name, operators::LESS | operators::LESS_EQUALS | operators::GREATER | operators::GREATER_EQUALS)
+            && let Some(cause) = operands.iter().find_map(|operand| unordered_date(operand.literal_text()?.as_bytes()))
+        {
+            self.mistake.get_or_insert(format!("has a bound that cannot work, because {cause}"));
         }
 
         let arithmetic = |operator| Operation::Call(Function::Arithmetic(operator));

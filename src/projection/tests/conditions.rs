@@ -87,6 +87,11 @@ fn errors_about_unknown_functions_name_the_function() {
 }
 
 #[test]
+fn a_date_that_does_not_sort_is_no_bound() {
+    assert!(refusal("doc.at >= '03/01/2017'").contains("write it like 2026-01-31"));
+}
+
+#[test]
 fn where_expressions_can_iterate_over_lists_and_objects() {
     for (expression, passes) in [
         ("doc.tags.exists(tag, tag == 'red')", true),

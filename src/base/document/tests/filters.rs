@@ -97,7 +97,7 @@ fn passes_in_model(test: &FieldTest, document: &Value) -> bool {
     };
     let values = found.iter().flat_map(|value| flattened(value));
     let mut orders = values.flat_map(|value| flattened(&operand).into_iter().filter_map(move |it| order(value, it)));
-    let is_known = in_list || flattened(&operand).iter().all(|it| it.is_null()) || orders.clone().next().is_some();
+    let is_known = in_list || flattened(&operand).iter().all(|it| it.is_null()) || found.iter().any(|it| !it.is_null());
 
     match test.comparison {
         Comparison::Present => !found.iter().all(|value| value.is_null()),
@@ -159,7 +159,6 @@ fn filters_give_the_results_of_sql_and_conditions_of_writes_keep_their_own() {
     for (test, as_filter) in [
         ("coupon != A", false),
         ("tax != 5", false),
-        ("status != 5", false),
         ("tax = null", true),
         ("tax != null", false),
         ("coupon present", false),
@@ -198,6 +197,25 @@ fn in_takes_a_bounded_list_of_scalars() {
         let error = check_filter_test(&wrong).expect_err(cause);
         assert!(error.message.contains(cause), "{error}");
     }
+}
+
+#[test]
+fn a_value_of_another_type_is_unequal_and_fails_a_bound_that_decides_on_its_row() {
+    let rows = [r#"{"kids": "0", "town": "a"}"#, r#"{"kids": "2", "town": "a"}"#, r#"{"kids": "3+", "town": "b"}"#];
+    let count = |tests: &[&str]| {
+        let tests: Vec<FieldTest> = tests.iter().map(|test| test.parse().expect("a test")).collect();
+        let filter = RowFilter::new(&tests, |_| None).ok()?;
+        let mut evidence = Evidence::default();
+        let count = rows.iter().filter(|row| filter.passes(row.as_bytes(), &mut evidence)).count();
+        evidence.check_page(&filter).ok().map(|()| count)
+    };
+
+    assert_eq!(count(&["kids != 0"]), Some(2));
+    assert_eq!(count(&["kids not in 0,2"]), Some(1));
+    assert_eq!(count(&["kids > 0"]), None);
+    assert_eq!(count(&["kids > 0", "town = a"]), Some(1));
+    assert_eq!(count(&["kids > 0", "kids != 3+"]), Some(1));
+    assert_eq!(count(&["town >= 03/01/2017"]), None);
 }
 
 #[test]
