@@ -367,12 +367,13 @@ async fn order_commands_import_orders_finish_under_a_limit_and_notice_wrong_view
     assert!(run("get orders x-7").ok().contains(r#""currency":"EUR""#));
 
     run(r#"put orders z {"order_id":"z","user_id":"u7","created_ms":1}"#).ok();
-    let listed = eventually("the view is ready", || async {
+    eventually("the list fails at the invalid row", || async {
         let listed = run("order list u7");
-        if listed.code == 0 { Ok(listed) } else { Err(listed) }
+        if listed.err.contains("/z of orders_by_user is not a valid order") { Ok(()) } else { Err(listed) }
     })
     .await;
-    assert!(listed.out.contains("x-7") && listed.err.contains("skipped 1 order with missing or invalid"), "{listed:?}");
+    run("del orders z").ok();
+    assert!(run("order list u7").ok().contains("x-7"));
 
     // Each repeat gets one more write.
     for writes in 1..=3 {

@@ -12,7 +12,12 @@ use crate::mirror::pair::Region;
 const KEYS: [&str; 6] = ["{a}1", "{a}2", "{a}3", "b", "c", "d"];
 
 async fn start(table_options: &str) -> (Region, Client) {
-    let shop = Region::new("shop", Cluster::of_nodes(1, Node::relax_timers)).await;
+    // A shard that joins a carrier forgets its pins until the next page.
+    let without_carriers = |node: &mut Node| {
+        node.relax_timers();
+        node.settings.push("carriers.gather_after_ms=0".to_owned());
+    };
+    let shop = Region::new("shop", Cluster::of_nodes(1, without_carriers)).await;
     shop.run(format!("table create t --hash --shards 3 {table_options}").trim_end()).ok();
     let client = shop.cluster.default_client().await;
     put_all(&client, "old").await;

@@ -25,6 +25,7 @@ const BY_USER: &str = r#"
 name = "orders_by_user"
 kind = "rekeyed"
 shards = 3
+whole_transactions = false
 
 [[sources]]
 table = "orders"
@@ -614,7 +615,7 @@ async fn a_view_is_rebuilt_if_changes_that_it_still_needs_are_no_longer_stored()
     // Writes more rows than one step of a view's reset can remove.
     fill(&client, 9_000).await;
     create(&cluster, &BY_USER.replace("shards = 3", "shards = 1"), true);
-    create(&cluster, STATS, true);
+    create(&cluster, &format!("whole_transactions = false{STATS}"), true);
     for name in ["orders_by_user", "user_stats"] {
         cluster.trivet(&["view", "pause", name]).ok();
     }

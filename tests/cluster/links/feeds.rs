@@ -197,7 +197,7 @@ async fn a_view_with_cuts_stays_at_the_cut_of_its_link() {
     };
     let snapshot = async || Some(client.snapshot(&["t"]).await.expect("a snapshot"));
 
-    client.admin().create_view(NewView::of(TOTALS)).await.expect("created");
+    client.admin().create_view(NewView::of(&format!("whole_transactions = false\n{TOTALS}"))).await.expect("created");
     assert!(!feed(None, None).await.needs_cuts);
     let whole =
         "name = 'v'\nkind = 'rekeyed'\nwhole_transactions = true\n[[sources]]\ntable = 't'\npartition_by = 'user'";

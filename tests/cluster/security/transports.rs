@@ -46,7 +46,9 @@ async fn over_grpc(channel: &Channel, token: &str, path: &str, message: &[u8]) -
 async fn over_http(cluster: &Secured, headers: &str, path: &str, request: &Value) -> Value {
     let (status, response) = cluster.http(true, &format!("POST {path}"), headers, &request.to_string()).await;
     let body: Value = serde_json::from_str(response.split_once("\r\n\r\n").expect("a body").1).expect("JSON");
-    if status == 200 { body } else { json!({ "failed": body["reason"], "message": body["message"] }) }
+    // A call that has not done its work has the same body as one that has.
+    let has_response = status == 200 || (matches!(status, 409 | 412) && body["reason"].is_null());
+    if has_response { body } else { json!({ "failed": body["reason"], "message": body["message"] }) }
 }
 
 /// Whether `middle` has every part on which the answers before and after it agree. Times and versions differ.
