@@ -15,6 +15,7 @@ use super::document::{Document, Scalar, scalar_of, without_mark, without_piece};
 use super::elements::{DocumentFields, Element, counter_document, counter_of};
 use super::gap_finder::GapFinder;
 use super::key::{self, VIEW_KEY_BYTES_MAX};
+use super::number_texts::unsorted_amount;
 use super::order::{canonical_json, canonical_value, numeric, ordering, sort_value, sort_value_in};
 use super::source::{PartitionValue, Source};
 use super::source_expressions::{DocumentRun, EvaluatedDocument, SourceExpressions, partition_path};
@@ -300,6 +301,12 @@ impl Contributor {
             let mut spellings = String::new();
             for (place, order) in self.declared.order_by.iter().enumerate() {
                 let written = input.fields.scalar(&order.path, &together[0])?;
+                if self.gap_finder.is_some()
+                    && let Some(why) = unsorted_amount(&self.declared, order, &written)
+                {
+                    input.fields.note_flaw(why);
+                }
+
                 let sorted = sort_value_in(order, &written, self.edition);
                 rest.push(':');
                 rest.push_str(&order_of(&sorted, order.descending, &order.path)?);

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::definition::Definition;
 use super::document::{Scalar, scalar_of};
 use super::elements::{DocumentFields, path_inside};
-use super::source::Source;
+use super::source::{OrderBy, Source};
 
 /// Examines the fields that order the documents of one source.
 #[derive(Default)]
@@ -51,6 +51,18 @@ impl NumberTexts {
             }
         }
     }
+}
+
+/// Why a stored value does not sort as meant, if it is a text such as `"9.90"`. A text of only digits can be a code.
+pub fn unsorted_amount(source: &Source, order: &OrderBy, value: &Scalar<'_>) -> Option<String> {
+    let Scalar::Text(text) = value else { return None };
+    let path = &order.path;
+    let is_amount = fraction_of(text).is_some_and(|fraction| !fraction.is_empty());
+
+    (is_amount && !order.is_extreme && !source.fields.contains_key(path)).then(|| {
+        let remedy = conversion(path, source.for_each.as_deref());
+        format!("the field {path} holds an amount as a text, which order_by would sort by its characters; use {remedy}")
+    })
 }
 
 /// The digits after the point of a text such as `-24.90`. `None` if the text is no such number.

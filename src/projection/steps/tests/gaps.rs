@@ -82,3 +82,13 @@ fn a_gap_of_a_group_lies_under_its_partition() {
     let formula = "kind = 'aggregate'\naggregates.twice = 'max(n) * 2'";
     assert_eq!(gaps(formula, "partition_by = 'user'", &sales), ["a "]);
 }
+
+#[test]
+fn an_amount_in_a_text_leaves_a_gap_where_it_would_sort_as_a_text() {
+    let sales = [json!([{"user": "a", "n": "9.90"}, {"user": "b", "n": "01067"}, {"user": "c", "n": 9.9}])];
+    assert_eq!(gaps(LIST, "partition_by = 'user'\norder_by = ['n']", &sales), ["a 0"]);
+    for conversion in ["decimal", "string"] {
+        let source = format!("partition_by = 'user'\nfields.m = '{conversion}(doc.n)'\norder_by = ['m']");
+        assert_eq!(gaps(LIST, &source, &sales), [""; 0]);
+    }
+}
