@@ -11,6 +11,9 @@ use std::borrow::Cow;
 
 /// A double preserves a decimal number exactly if the number has at most this many significant digits.
 const DECIMAL_DIGITS_MAX: usize = 15;
+/// What people, statistics programs and databases write for a missing value, in lower case.
+const PLACEHOLDERS: [&str; 15] =
+    ["", "?", ".", "-", "--", "\u{2013}", "\u{2014}", "na", "n/a", "n.a.", "#n/a", "nan", "none", "null", "\\n"];
 
 /// The decimal mark of a number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -72,9 +75,11 @@ pub enum Mix {
     Text,
 }
 
-/// Whether R, pandas, a database or a spreadsheet writes this text for a missing value.
+/// Whether this text stands for a missing value, or is the error of a spreadsheet's formula, such as `#DIV/0!`.
 pub fn is_placeholder(text: &str) -> bool {
-    ["", "na", "n/a", "#n/a", "nan", "null", "\\n"].iter().any(|known| text.trim().eq_ignore_ascii_case(known))
+    let text = text.trim();
+    let is_error = text.starts_with('#') && text.ends_with(['!', '?']);
+    is_error || PLACEHOLDERS.iter().any(|known| text.eq_ignore_ascii_case(known))
 }
 
 /// The decimal mark that a number shows, such as the comma in `12,50`. `None` for `1,234`, which has two meanings.

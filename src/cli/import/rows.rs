@@ -464,7 +464,7 @@ mod tests {
 
     #[test]
     fn an_imported_column_with_several_types_gets_one() {
-        let table = "id,zip,flag,n\n1,01569,TRUE,NA\n2,80331,1,2\n3,,,3\n";
+        let table = "id,zip,flag,n\n1,01569,TRUE,NA\n2,80331,1,2\n3,,,3\n4,,, ?\n";
         let mut rows = Rows::new(table.as_bytes(), csv()).expect("a header");
         while rows.next().is_some() {}
         let mixed = rows.mixed_columns();
@@ -475,6 +475,7 @@ mod tests {
             r#"{"id":1,"zip":"01569","flag":"TRUE","n":null}"#,
             r#"{"id":2,"zip":"80331","flag":"1","n":2}"#,
             r#"{"id":3,"zip":null,"flag":null,"n":3}"#,
+            r#"{"id":4,"zip":null,"flag":null,"n":null}"#,
         ];
         assert_eq!(values, expected);
     }
