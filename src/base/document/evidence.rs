@@ -67,10 +67,14 @@ impl Evidence {
 
         let Some((place, found)) = self.unordered else { return Ok(()) };
         let test = &filter.tests()[place];
-        let cause = |rows| found.mismatch(test.operand_types, &test.written.path, rows).unwrap_or_default();
+        let path = &test.written.path;
         Err(Error::invalid(match is_answered(test, JsonTypes::from_bits(self.seen[place])) {
-            true => format!("{}, correct these rows, or exclude them with !=", cause("some rows")),
-            false => cause("the examined rows"),
+            true => format!(
+                "{path} holds {} in some rows, which have no order with the bound: correct these rows, or exclude them \
+                 with !=",
+                found.held().names(true).join(" and ")
+            ),
+            false => found.mismatch(test.operand_types, path, "the examined rows").unwrap_or_default(),
         }))
     }
 

@@ -57,7 +57,7 @@ impl JsonTypes {
     /// Why a field that holds these types cannot be compared with an operand of another one. `rows` says where it holds
     /// them. Null fits every type, and a list has the types of its elements, so neither counts.
     pub fn mismatch(self, operands: JsonTypes, path: &str, rows: &str) -> Option<String> {
-        let held = self - JsonTypes::NULL - JsonTypes::LIST;
+        let held = self.held();
         let given = operands - JsonTypes::NULL - held;
         if held.is_empty() || given.is_empty() {
             return None;
@@ -76,6 +76,11 @@ impl JsonTypes {
         Some(format!("{path} holds {held} in {rows}, but is compared with {given}: {advice}"))
     }
 
+    /// The types that count in a comparison.
+    pub(super) fn held(self) -> JsonTypes {
+        self - JsonTypes::NULL - JsonTypes::LIST
+    }
+
     pub(super) fn bits(self) -> u8 {
         self.0
     }
@@ -85,7 +90,7 @@ impl JsonTypes {
         JsonTypes(bits & JsonTypes::ALL.0)
     }
 
-    fn names(self, is_plural: bool) -> Vec<&'static str> {
+    pub(super) fn names(self, is_plural: bool) -> Vec<&'static str> {
         let members = NAMES.into_iter().filter(|(member, ..)| self.contains(*member));
         members.map(|(_, one, several)| if is_plural { several } else { one }).collect()
     }

@@ -161,7 +161,7 @@ impl<'a> Predicate<'a> {
 
     /// Whether the test is a bound, and a row has values at its path, but none that the bound can be compared with.
     pub(super) fn has_no_order_with(&self, found: JsonTypes) -> bool {
-        let values = found - JsonTypes::NULL - JsonTypes::LIST;
+        let values = found.held();
         is_bound(self.written.comparison) && !values.is_empty() && self.operand_types - values == self.operand_types
     }
 
