@@ -179,7 +179,7 @@ async fn the_status_shows_failing_rounds_and_dates_a_failed_switch() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice mirror"]
-async fn an_import_of_lost_writes_keeps_their_expiry_and_names_mixed_tables() {
+async fn an_import_of_lost_writes_keeps_their_expiry_and_refuses_mixed_tables() {
     let east = Region::new("east", Cluster::unstarted(1)).await;
     east.cluster.create_hash_table("t", 1).await;
     let later_ms = east.client.snapshot(&[]).await.expect("a snapshot").millis() + 3_600_000;
@@ -187,9 +187,11 @@ async fn an_import_of_lost_writes_keeps_their_expiry_and_names_mixed_tables() {
         json!({"type": "put", "table": table, "version": "1", "key": key, "value": "v", "expires_ms": ms}).to_string()
     };
     east.write("lost.jsonl", &[line("t", "live", later_ms), line("u", "expired", 1)].join("\n"));
-    let imported = east.run("import t lost.jsonl -o json");
-    assert!(imported.err.contains("several tables"), "{imported:?}");
-    assert_eq!(imported.json()["expired"], 1);
+    let refused = east.run("import t lost.jsonl");
+    assert!(refused.code == 1 && refused.err.contains("several tables"), "{refused:?}");
+
+    east.write("lost.jsonl", &[line("t", "live", later_ms), line("t", "expired", 1)].join("\n"));
+    assert_eq!(east.run("import t lost.jsonl -o json").json()["expired"], 1);
     let row = east.client.table("t").get("live").await.expect("read").body.expect("a row");
     assert!(row.expires_ms.is_some_and(|ms| ms.abs_diff(later_ms) < 60_000), "{row:?}");
 }
