@@ -5,7 +5,7 @@
 //! between.
 
 use trivet_base::runtime::Instant;
-use trivet_base::types::{Epoch, ReadLevel, Result, Timestamp};
+use trivet_base::types::{Epoch, Error, ReadLevel, Reason, Result, Timestamp};
 
 use super::{PageRequest, ShardPage};
 use crate::handle::{Served, Shard};
@@ -32,6 +32,7 @@ impl Shard {
 
         let span = KeySpan::Range(&page.start, &page.end);
         if at > state.last_timestamp {
+            self.check_clock(at)?;
             self.position(level, span, &state, deadline).await?;
         } else {
             self.unlocked_until(span, at, deadline).await?;
@@ -45,7 +46,7 @@ impl Shard {
         if let Some(ran_out) = ran_out_ms.map(Timestamp::from_millis).filter(|ran_out| *ran_out > at) {
             self.pass(ran_out, deadline).await?;
             if self.state().written.any_between(at, ran_out) {
-                (found, _) = self.scan_at(&page, at, at.millis()).await?;
+                found = self.scan_with_renewed(&page, at, ran_out).await?;
             }
         }
 
@@ -56,5 +57,42 @@ impl Shard {
 
         self.check_history(&page.start, &page.end, at)?;
         Ok(self.served(found, at, None, epoch))
+    }
+
+    /// Reads a page at a version, without the rows that have expired until `until`. A row stays if it was written again
+    /// before its expiry.
+    async fn scan_with_renewed(&self, page: &PageRequest, at: Timestamp, until: Timestamp) -> Result<ShardPage> {
+        let with_rows = PageRequest { count_only: false, ..page.clone() };
+        let (ShardPage { rows: stored, next, .. }, _) = self.scan_at(&with_rows, at, at.millis()).await?;
+
+        let mut rows = Vec::new();
+        for (key, version) in stored {
+            if let Some(expiry) = version.expires_ms.map(Timestamp::from_millis).filter(|expiry| *expiry <= until) {
+                let end = [&key[..], &[0]].concat().into();
+                let only_key = PageRequest { start: key.clone(), end, ..with_rows.clone() };
+                let just_before = Timestamp(expiry.0 - 1);
+                let (last_seen, _) = self.scan_at(&only_key, just_before, just_before.millis()).await?;
+                if last_seen.rows.iter().any(|(_, last)| last.timestamp == version.timestamp) {
+                    continue;
+                }
+            }
+            rows.push((key, version));
+        }
+
+        let count = rows.len() as u64;
+        Ok(ShardPage { rows: if page.count_only { Vec::new() } else { rows }, count, next })
+    }
+
+    /// Refuses a snapshot that comes from a shard whose time is far ahead. Passing it would spread that time.
+    fn check_clock(&self, at: Timestamp) -> Result<()> {
+        if self.clock.is_near(at) {
+            return Ok(());
+        }
+        let ahead_ms = at.millis().saturating_sub(self.clock.wall_ms());
+        let text = format!(
+            "the snapshot of the scan is {ahead_ms} ms ahead of this node's clock: correct the clocks of the nodes and \
+             try again, or read at max-age=0s"
+        );
+        Err(Error::new(Reason::DeadlineExceeded, text))
     }
 }

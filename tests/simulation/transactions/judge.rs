@@ -180,11 +180,11 @@ impl<'a> Explained<'a> {
     }
 
     fn reading(&self, reading: &Reading, clocks: Clocks) -> Result<(), String> {
-        let Reading { from, at, level, as_of, age, found, least } = reading;
+        let Reading { from, at, level, as_of, age, found, least, is_scan } = reading;
         // The prefix that the response must show, and the latest time by which its values may have expired.
         let (cut, latest_ms) = match level {
             ReadLevel::AsOf(moment) => (*moment, moment.millis()),
-            ReadLevel::Linearizable => (*as_of, as_of.next().millis()),
+            ReadLevel::Linearizable if !is_scan => (*as_of, as_of.next().millis()),
             _ => (*as_of, clocks.began_ms.saturating_add_signed(clocks.skews_ms.1) + at / 1_000 + COMPARED_MS),
         };
         let allowed = match level {

@@ -172,6 +172,8 @@ struct Reading {
     found: BTreeMap<Key, Option<Versioned>>,
     /// The versions that the read's token covers.
     least: BTreeMap<Key, Timestamp>,
+    /// A scan lacks the rows that had expired when it began, also if its snapshot is older.
+    is_scan: bool,
 }
 
 /// A snapshot of tables. The scans at its version are recorded as readings.

@@ -27,6 +27,7 @@ struct Asked {
     from: u64,
     level: ReadLevel,
     least: BTreeMap<Key, Timestamp>,
+    is_scan: bool,
 }
 
 impl Caller {
@@ -70,10 +71,15 @@ impl Caller {
             9..12 => ReadLevel::AsOf(Timestamp(history.token.0.saturating_sub(self.random.below(50) << 16))),
             _ => ReadLevel::Linearizable,
         };
-        Asked { from: self.report.micros(), level, least }
+        Asked { from: self.report.micros(), level, least, is_scan: false }
     }
 
-    fn record(&self, Asked { from, level, least }: Asked, header: &Header, found: BTreeMap<Key, Option<Versioned>>) {
+    fn record(
+        &self,
+        Asked { from, level, least, is_scan }: Asked,
+        header: &Header,
+        found: BTreeMap<Key, Option<Versioned>>,
+    ) {
         let mut history = self.history.lock();
         if !matches!(level, ReadLevel::AsOf(_)) {
             history.token = history.token.max(header.as_of);
@@ -86,7 +92,7 @@ impl Caller {
             self.report.count("reads beside transactions from non-leaders");
         }
         let (at, as_of, age) = (self.report.micros(), header.as_of, header.age.map(micros));
-        let reading = Reading { from, at, level, as_of, age, found, least };
+        let reading = Reading { from, at, level, as_of, age, found, least, is_scan };
         self.report.event(format_args!("{reading:?} from {} of {}", header.shard, header.node));
         history.readings.push(reading);
     }
@@ -130,7 +136,7 @@ impl Caller {
             if body.cursor.is_some() {
                 return self.report.violation(format!("a scan of the two keys of tag {tag} has a second page"));
             }
-            self.record(asked, &header, by_key(table, keys, body.rows));
+            self.record(Asked { is_scan: true, ..asked }, &header, by_key(table, keys, body.rows));
         }
     }
 
@@ -148,7 +154,8 @@ impl Caller {
             let scan = self.client.table(table).scan_with(ScanRequest { level, ..ScanRequest::default() });
             let Ok(rows) = scan.collect().await else { return };
             let (at, found) = (self.report.micros(), by_key(table, self.plan.keys(table), rows));
-            let reading = Reading { from, at, level, as_of: version, age: None, found, least: BTreeMap::new() };
+            let reading =
+                Reading { from, at, level, as_of: version, age: None, found, least: BTreeMap::new(), is_scan: true };
             self.history.lock().readings.push(reading);
         }
         self.report.count("snapshots beside transactions");
