@@ -30,7 +30,8 @@ async fn the_node_warns_of_a_view_and_compares_its_definition() {
     let admin = client.admin();
     client.table("t").put("a", r#"{"user":17850.0,"total":"9.90"}"#).await.expect("written");
 
-    let by_text = "name = 'w'\nkind = 'rekeyed'\nshards = 1\nsources = [{ table = 't', partition_by = 'user', order_by = ['total'] }]";
+    let by_text = "name = 'w'\nkind = 'rekeyed'\nshards = 1\non_bad_document = 'skip'\n\
+                   sources = [{ table = 't', partition_by = 'user', order_by = ['total'] }]";
     assert_warns(admin.create_view(NewView::of(by_text)).await.expect("created"), &["numbers as texts"]);
     assert_warns(admin.view("w").await.expect("described"), &["numbers as texts"]);
 

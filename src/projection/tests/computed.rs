@@ -205,7 +205,8 @@ fn stored_offsets_equal_those_of_the_database() {
 
 #[test]
 fn numbers_that_sort_as_texts_are_reported() {
-    let view = definition("rekeyed", "partition_by = 'a'\norder_by = ['b']");
+    let mut view = definition("rekeyed", "partition_by = 'a'\norder_by = ['b']");
+    view.on_bad_document = crate::BadDocuments::Skip;
     for (documents, remarks) in [
         (&[r#"{"a":1.5,"b":"01234"}"#, r#"{"a":10,"b":"99999"}"#, r#"{"a":1,"b":"2026-03-01"}"#][..], 0),
         (&[r#"{"a":1,"b":"9"}"#, r#"{"a":1,"b":"10"}"#], 1),
