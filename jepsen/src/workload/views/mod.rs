@@ -51,6 +51,7 @@ name = "vorders_by_user"
 kind = "rekeyed"
 shards = 2
 whole_transactions = false
+on_bad_document = "skip"
 [[sources]]
 table = "vorders"
 where = "has(doc.status) && doc.status != 'cancelled'"
@@ -62,6 +63,7 @@ name = "vuser_sums"
 kind = "aggregate"
 shards = 2
 whole_transactions = false
+on_bad_document = "skip"
 [[sources]]
 table = "vorders"
 where = "has(doc.status) && doc.status != 'cancelled'"
@@ -76,6 +78,7 @@ name = "vorders_noted"
 kind = "merged"
 shards = 2
 whole_transactions = false
+on_bad_document = "skip"
 [[sources]]
 table = "vorders"
 as = "order"
