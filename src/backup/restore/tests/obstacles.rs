@@ -99,7 +99,7 @@ async fn a_first_copy_fails_a_backup_and_a_later_one_is_named_in_the_backup_and_
     setup.client.admin().create_link("in", &toml::from_str(link).expect("a link")).await.expect("created");
 
     let refused = take(&setup.client, &setup.reader.place, &BackupOptions::default(), &Meter::silent()).await;
-    let refusal = refused.err().expect("the table lacks rows").to_string();
+    let refusal = refused.expect_err("the table lacks rows").to_string();
     assert!(refusal.contains("`trivet link wait in`"), "{refusal}");
 
     // A mark ends the first copy, and a sweep removes the mark.
