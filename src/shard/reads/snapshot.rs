@@ -4,6 +4,7 @@
 //! Rows expire by the time at which the scan began. And the version may lie before the horizon, if nothing was written in
 //! between.
 
+use trivet_base::keyspace::prefix_end;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Epoch, Error, ReadLevel, Reason, Result, Timestamp};
 
@@ -68,7 +69,7 @@ impl Shard {
         let mut rows = Vec::new();
         for (key, version) in stored {
             if let Some(expiry) = version.expires_ms.map(Timestamp::from_millis).filter(|expiry| *expiry <= until) {
-                let end = [&key[..], &[0]].concat().into();
+                let end = prefix_end(&key).expect("an encoded key ends with the byte 01");
                 let only_key = PageRequest { start: key.clone(), end, ..with_rows.clone() };
                 let just_before = Timestamp(expiry.0 - 1);
                 let (last_seen, _) = self.scan_at(&only_key, just_before, just_before.millis()).await?;
