@@ -209,12 +209,12 @@ async fn a_filter_is_judged_by_the_rows_of_all_pages_and_shards() {
     for (test, count, warning) in [
         ("coupon absent", 39, None),
         ("coupon != y", 1, None),
-        ("at != later", 1, None),
+        ("at != later", 40, None),
         ("total > 1", 39, None),
         ("items.id = tea", 1, None),
         ("cupon absent", 40, Some("no examined row has the field cupon")),
         ("items.name = tea", 0, Some("no examined row has the field items.name")),
-        ("at > 30", 9, None),
+        ("at = 30", 1, None),
     ] {
         let check = |warnings: &[String]| {
             assert_eq!(warnings.len(), usize::from(warning.is_some()), "{test}: {warnings:?}");
@@ -238,6 +238,10 @@ async fn a_filter_is_judged_by_the_rows_of_all_pages_and_shards() {
     assert_eq!(stopped.err.matches("warning: no examined row").count(), 1, "{stopped:?}");
     // The only row with a coupon lies beyond the bounds.
     assert_eq!(warnings_by_http(&cluster, "prefix=2&filter=coupon%3Dx").await.len(), 1);
+
+    assert_refused(&cluster, &["scan", "t", "--filter", "at > 30", "--count"], "at holds texts in");
+    let others = cluster.trivet(&["scan", "t", "--filter", "at > 30", "--filter", "at != soon", "--count", "-ojson"]);
+    assert_eq!(others.json()["count"], 9);
 
     let cause = "total holds texts in the examined rows, but is compared with a boolean";
     let error = table.scan(ScanBounds::All).filter(tests(&["total = true"])).limit(1).collect().await.expect_err(cause);
@@ -282,8 +286,8 @@ async fn only_sorted_keys_have_last_rows() {
 #[ignore = "slice cluster"]
 async fn a_lookup_with_a_number_is_refused_if_it_would_leave_out_a_decimal_text() {
     let cluster = Cluster::of(1).await;
-    let definition = "name = 'priced'\nkind = 'rekeyed'\nshards = 1\n[[sources]]\ntable = 'orders'\n\
-        partition_by = 'user'\norder_by = ['price']";
+    let definition = "name = 'priced'\nkind = 'rekeyed'\nshards = 1\non_bad_document = 'skip'\n[[sources]]\n\
+        table = 'orders'\npartition_by = 'user'\norder_by = ['price']";
     let orders = shop(&cluster, "priced", definition).await.table("orders");
     for (user, prices) in
         [("texts", json!(["9.50", "20.00"])), ("mixed", json!([30, "20.00"])), ("odd", json!([30, "n/a", "9.50"]))]

@@ -137,6 +137,10 @@ async fn links_come_back_paused_without_a_runner_and_run_when_they_are_resumed()
     link_nodes::prepare(&mut new, &[1]);
     new.start(1);
     new.healthy().await;
-    link_nodes::run(&new, "link resume out").ok();
+    eventually("the runner has offered its connection", || async {
+        let resumed = link_nodes::run(&new, "link resume out");
+        if resumed.code == 0 { Ok(()) } else { Err(resumed) }
+    })
+    .await;
     link_nodes::assert_delivers(&new, |line| link_nodes::run(&new, line), "after");
 }
