@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use super::{readiness, says, started, unstarted};
-use crate::harness::http;
+use crate::harness::{eventually, http};
 use crate::load::connect;
 
 /// More than a log keeps, so that the node needs a snapshot.
@@ -45,6 +45,13 @@ async fn every_check_before_a_restart_waits_for_a_node_that_needs_a_snapshot() {
     let value: Vec<u8> = (0..125_000).flat_map(|_| trivet_base::runtime::random_u64().to_le_bytes()).collect();
     for key in 0..MEGABYTES {
         table.put(key.to_string(), value.clone()).await.expect("written");
+    }
+    for id in [1, 2] {
+        eventually("the log is trimmed", || async {
+            let trims = cluster.metric(id, "trivet_raft_log_trimmed_total").await;
+            if trims > 0.0 { Ok(()) } else { Err(id) }
+        })
+        .await;
     }
 
     for (is_wiped, words) in [(false, "node 3 has not caught up with shard 1"), (true, "REPLICA_JOINING")] {
