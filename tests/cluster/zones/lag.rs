@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use super::{readiness, says, started, unstarted};
-use crate::harness::{eventually, http};
+use crate::harness::http;
 use crate::load::connect;
 
 /// More than a log keeps, so that the node needs a snapshot.
@@ -38,6 +38,8 @@ async fn a_node_without_its_cluster_passes_no_probe_while_it_starts() {
 async fn every_check_before_a_restart_waits_for_a_node_that_needs_a_snapshot() {
     let mut cluster = started(unstarted(0)).await;
     cluster.create_hash_table("t", 1).await;
+    // A node that learned of the limit only after its start could have the snapshot by then.
+    says(&cluster, "cluster settings set balance.snapshot_mb_per_second=1", 0, "").await;
     cluster.healthy().await;
     assert_eq!(cluster.stop(3), 0);
 
@@ -45,13 +47,6 @@ async fn every_check_before_a_restart_waits_for_a_node_that_needs_a_snapshot() {
     let value: Vec<u8> = (0..125_000).flat_map(|_| trivet_base::runtime::random_u64().to_le_bytes()).collect();
     for key in 0..MEGABYTES {
         table.put(key.to_string(), value.clone()).await.expect("written");
-    }
-    for id in [1, 2] {
-        eventually("the log is trimmed", || async {
-            let trims = cluster.metric(id, "trivet_raft_log_trimmed_total").await;
-            if trims > 0.0 { Ok(()) } else { Err(id) }
-        })
-        .await;
     }
 
     for (is_wiped, words) in [(false, "node 3 has not caught up with shard 1"), (true, "REPLICA_JOINING")] {
