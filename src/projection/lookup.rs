@@ -7,7 +7,7 @@ use std::borrow::Cow;
 
 use bytes::Bytes;
 use serde_json::value::RawValue;
-use trivet_base::document::{JsonTypes, Number, pass_all, unordered_date};
+use trivet_base::document::{JsonTypes, Number, UnorderedText, pass_all};
 use trivet_base::types::{Comparison, Edition, Error, FieldTest, Lookup, Reason, Result, ViewKey, percent_decoded};
 
 use super::definition::{Definition, Kind};
@@ -360,7 +360,7 @@ fn ends(tests: &[(usize, &FieldTest)], order: &OrderBy, edition: Edition) -> Res
         if test.operand.trim_ascii() == b"null" {
             return refuse("have null as a bound: use a text, a number, true or false");
         }
-        if let Some(cause) = text_in(&test.operand).and_then(unordered_date) {
+        if let Some(cause) = text_in(&test.operand).and_then(UnorderedText::refusal_of_bound) {
             return Err(Error::invalid(cause));
         }
         if edition.gives_sql_results() && is_amount_in_text(&test.operand) && !order.is_extreme {

@@ -1,6 +1,8 @@
-//! Finds numbers that `order_by` sorts as texts, such as `"9.90"` after `"120.00"`.
+//! Finds numbers and dates that a view would sort as texts, such as `"9.90"` after `"120.00"`.
 
 use std::collections::{BTreeMap, BTreeSet};
+
+use trivet_base::document::UnorderedText;
 
 use super::definition::Definition;
 use super::document::{Scalar, scalar_of};
@@ -53,16 +55,28 @@ impl NumberTexts {
     }
 }
 
-/// Why a stored value does not sort as meant, if it is a text such as `"9.90"`. A text of only digits can be a code.
-pub fn unsorted_amount(source: &Source, order: &OrderBy, value: &Scalar<'_>) -> Option<String> {
+/// Why a stored value does not sort as meant, if it is a text such as `"9.90"` or `"31-12-2018"`. A text of only digits
+/// can be a code.
+pub fn unsorted_text(source: &Source, order: &OrderBy, value: &Scalar<'_>) -> Option<String> {
     let Scalar::Text(text) = value else { return None };
     let path = &order.path;
-    let is_amount = fraction_of(text).is_some_and(|fraction| !fraction.is_empty());
+    if order.is_extreme || source.fields.contains_key(path) {
+        return None;
+    }
 
-    (is_amount && !order.is_extreme && !source.fields.contains_key(path)).then(|| {
-        let remedy = conversion(path, source.for_each.as_deref());
-        format!("the field {path} holds an amount as a text, which order_by would sort by its characters; use {remedy}")
-    })
+    if fraction_of(text).is_none_or(str::is_empty) {
+        return unordered_text(path, value);
+    }
+    let remedy = conversion(path, source.for_each.as_deref());
+    Some(format!(
+        "the field {path} holds an amount as a text, which order_by would sort by its characters; use {remedy}"
+    ))
+}
+
+/// Why a value has no order, if it is a text such as `"31-12-2018"` or `"$1,275"`.
+pub fn unordered_text(path: &str, value: &Scalar<'_>) -> Option<String> {
+    let Scalar::Text(text) = value else { return None };
+    UnorderedText::of(text.as_bytes()).map(|text| format!("the field {path} holds {}", text.description()))
 }
 
 /// The digits after the point of a text such as `-24.90`. `None` if the text is no such number.

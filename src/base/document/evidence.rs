@@ -5,6 +5,7 @@ use super::filter::RowFilter;
 use super::json_types::JsonTypes;
 use super::predicate::Predicate;
 use super::shared_lists::{self, SharedList};
+use super::unordered_text::UnorderedText;
 use crate::types::{Error, Result};
 
 /// In the byte of a test: at least one row was examined.
@@ -16,8 +17,15 @@ pub struct Evidence {
     seen: [u8; FILTER_TESTS_MAX],
     /// Two tests that have met in one list in this page. A cursor does not carry them.
     pub(super) shared_list: Option<SharedList>,
-    /// A bound, and the types that it could not order in a row of this page that no other test excludes.
-    pub(super) unordered: Option<(usize, JsonTypes)>,
+    /// A bound, and what it could not order in a row of this page that no other test excludes.
+    pub(super) unordered: Option<(usize, Unordered)>,
+}
+
+/// The values of a row that have no order with a bound.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Unordered {
+    Types(JsonTypes),
+    Text(UnorderedText),
 }
 
 impl Evidence {
@@ -59,15 +67,19 @@ impl Evidence {
     }
 
     /// Refuses, with `INVALID_REQUEST`, a page with a row for which the filter has no certain result: two tests could pass
-    /// by different elements of a list, or a bound has met a value of another type.
+    /// by different elements of a list, or a bound has met a value that it cannot order.
     pub fn check_page(&self, filter: &RowFilter<'_>) -> Result<()> {
         if let Some(pair) = self.shared_list {
             return Err(shared_lists::refusal(filter.tests(), pair));
         }
 
-        let Some((place, found)) = self.unordered else { return Ok(()) };
+        let Some((place, unordered)) = self.unordered else { return Ok(()) };
         let test = &filter.tests()[place];
         let path = &test.written.path;
+        let found = match unordered {
+            Unordered::Types(found) => found,
+            Unordered::Text(text) => return Err(Error::invalid(format!("{path} holds {}", text.description()))),
+        };
         Err(Error::invalid(match is_answered(test, JsonTypes::from_bits(self.seen[place])) {
             true => format!(
                 "{path} holds {} in some rows, which have no order with the bound: correct these rows, or exclude them \

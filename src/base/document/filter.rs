@@ -5,10 +5,11 @@
 
 use bytes::Bytes;
 
-use super::evidence::Evidence;
+use super::evidence::{Evidence, Unordered};
 use super::json_types::JsonTypes;
 use super::predicate::{Predicate, SortText};
 use super::shared_lists::{self, SharedList, places};
+use super::unordered_text::UnorderedText;
 use super::{DEPTH_MAX, FILTER_TESTS_MAX, path, scan};
 use crate::types::{Error, FieldTest, Result};
 
@@ -24,6 +25,14 @@ pub struct RowFilter<'a> {
 
 /// What a value has at the paths: one byte for each test, with its [`JsonTypes`] and two flags.
 type Findings = u128;
+
+/// What makes the result for a row uncertain.
+struct Doubts {
+    /// Two tests that meet in a list.
+    shared_list: Option<SharedList>,
+    /// For each test, a text that has no order with its bound.
+    texts: [Option<UnorderedText>; FILTER_TESTS_MAX],
+}
 
 /// The paths that reach a value.
 #[derive(Clone, Copy, Default)]
@@ -70,14 +79,19 @@ impl<'a> RowFilter<'a> {
 
     /// Whether a value is a JSON object that passes all tests. Adds the types at the paths to `evidence`.
     pub fn passes(&self, value: &[u8], evidence: &mut Evidence) -> bool {
-        let findings = self.in_document(value, &mut evidence.shared_list);
+        let mut doubts = Doubts { shared_list: evidence.shared_list, texts: Default::default() };
+        let findings = self.in_document(value, &mut doubts);
+        evidence.shared_list = doubts.shared_list;
+
         let mut may_pass = findings.is_some();
         let mut unordered = None;
         for (place, (test, bits)) in self.tests.iter().zip(findings.unwrap_or_default().to_le_bytes()).enumerate() {
             let found = JsonTypes::from_bits(bits);
             evidence.note(place, found);
-            if test.has_no_order_with(found) {
-                unordered = Some((place, found));
+            if let Some(text) = doubts.texts[place] {
+                unordered = Some((place, Unordered::Text(text)));
+            } else if test.has_no_order_with(found) {
+                unordered = Some((place, Unordered::Types(found)));
             } else {
                 may_pass &= test.passes(found, bits & MATCHED != 0, bits & MET_LIST != 0);
             }
@@ -89,13 +103,13 @@ impl<'a> RowFilter<'a> {
         may_pass && unordered.is_none()
     }
 
-    /// `None` if the bytes are no JSON object, or are nested too deeply. `shared` gets two tests that meet in a list.
-    fn in_document(&self, json: &[u8], shared: &mut Option<SharedList>) -> Option<Findings> {
+    /// `None` if the bytes are no JSON object, or are nested too deeply.
+    fn in_document(&self, json: &[u8], doubts: &mut Doubts) -> Option<Findings> {
         std::str::from_utf8(json).ok()?;
         let start = Some(scan::blank_end(json, 0)).filter(|&start| json.get(start) == Some(&b'{'))?;
         let tests = (0..self.tests.len()).fold(0, |tests, place| tests | (1 << place));
         let paths = ActivePaths { tests, ..ActivePaths::default() };
-        let (findings, end) = self.in_value(json, start, DEPTH_MAX, paths, shared)?;
+        let (findings, end) = self.in_value(json, start, DEPTH_MAX, paths, doubts)?;
         (scan::blank_end(json, end) == json.len()).then_some(findings)
     }
 
@@ -107,7 +121,7 @@ impl<'a> RowFilter<'a> {
         at: usize,
         depth: usize,
         paths: ActivePaths,
-        shared: &mut Option<SharedList>,
+        doubts: &mut Doubts,
     ) -> Option<(Findings, usize)> {
         if paths.tests == 0 {
             return Some((0, scan::value_end(json, at, depth)?));
@@ -118,7 +132,7 @@ impl<'a> RowFilter<'a> {
         let (mut findings, end) = if is_scalar {
             (0, scan::value_end(json, at, depth)?)
         } else {
-            self.in_container(json, at, depth.checked_sub(1)?, paths, shared)?
+            self.in_container(json, at, depth.checked_sub(1)?, paths, doubts)?
         };
 
         let mut in_list = 0;
@@ -127,6 +141,7 @@ impl<'a> RowFilter<'a> {
             if self.next_step(paths, place).is_none() {
                 let (types, has_matched) = if is_scalar { test.compare(&json[at..end]) } else { (found, false) };
                 findings |= finding(place, types.bits() | if has_matched { MATCHED } else { 0 });
+                doubts.texts[place] = doubts.texts[place].or_else(|| test.unordered_text(&json[at..end]));
             }
             if found == JsonTypes::LIST && self.means_all_elements(paths, place) {
                 findings |= finding(place, MET_LIST);
@@ -138,7 +153,7 @@ impl<'a> RowFilter<'a> {
             }
         }
 
-        *shared = shared.or_else(|| shared_lists::find(&self.tests, in_list));
+        doubts.shared_list = doubts.shared_list.or_else(|| shared_lists::find(&self.tests, in_list));
         Some((findings, end))
     }
 
@@ -149,7 +164,7 @@ impl<'a> RowFilter<'a> {
         start: usize,
         depth: usize,
         paths: ActivePaths,
-        shared: &mut Option<SharedList>,
+        doubts: &mut Doubts,
     ) -> Option<(Findings, usize)> {
         let is_object = json.get(start) == Some(&b'{');
         let close = if is_object { b'}' } else { b']' };
@@ -176,7 +191,7 @@ impl<'a> RowFilter<'a> {
                 inner
             };
 
-            let (inside, end) = self.in_value(json, at, depth, inner, shared)?;
+            let (inside, end) = self.in_value(json, at, depth, inner, doubts)?;
             findings |= inside;
             index += 1;
             at = scan::blank_end(json, end);

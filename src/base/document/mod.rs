@@ -17,7 +17,6 @@
 //! the tests (`predicate`), and `evidence` finds those that cannot work.
 
 mod compare;
-mod dates;
 mod evidence;
 mod filter;
 mod json_types;
@@ -31,15 +30,16 @@ mod shared_lists;
 #[cfg(test)]
 mod tests;
 mod tree;
+mod unordered_text;
 
 pub use compare::{TestedField, check_test, holds, passes, tested_fields};
-pub use dates::unordered_date;
 pub use evidence::Evidence;
 pub use filter::{RowFilter, pass_all};
 pub use json_types::JsonTypes;
 pub use number::Number;
 pub use patch::{check_change, check_changes, patched};
 pub use predicate::{Predicate, check_filter_test};
+pub use unordered_text::UnorderedText;
 
 /// Maximum number of changes in one patch.
 pub const CHANGES_MAX: usize = 128;

@@ -10,9 +10,9 @@ use std::cmp::Ordering;
 use serde_json::value::RawValue;
 
 use super::compare::check_operand;
-use super::dates::unordered_date;
 use super::json_types::JsonTypes;
 use super::number::Number;
+use super::unordered_text::UnorderedText;
 use super::{FILTER_VALUES_MAX, path, scan};
 use crate::types::{Comparison, Error, FieldTest, Result};
 
@@ -63,7 +63,8 @@ impl<'a> Predicate<'a> {
                 Some(number) => test.numbers.push(number),
                 None if operand.starts_with(b"\"") => {
                     let text = scan::decode_string(operand);
-                    if let Some(cause) = unordered_date(&text).filter(|_| is_bound(written.comparison)) {
+                    if let Some(cause) = UnorderedText::refusal_of_bound(&text).filter(|_| is_bound(written.comparison))
+                    {
                         return Err(refuse(cause));
                     }
                     test.decimal_texts.extend(Number::in_text(&text).is_some().then(|| text.clone()));
@@ -163,6 +164,13 @@ impl<'a> Predicate<'a> {
     pub(super) fn has_no_order_with(&self, found: JsonTypes) -> bool {
         let values = found.held();
         is_bound(self.written.comparison) && !values.is_empty() && self.operand_types - values == self.operand_types
+    }
+
+    /// The kind of a scalar, if it is a text that this bound would compare by its characters instead of its value.
+    pub(super) fn unordered_text(&self, scalar: &[u8]) -> Option<UnorderedText> {
+        let is_bound_on_value = is_bound(self.written.comparison)
+            && self.texts.iter().all(|bound| UnorderedText::can_be_compared_with(bound));
+        (is_bound_on_value && scalar.starts_with(b"\"")).then(|| UnorderedText::of(&scan::decode_string(scalar)))?
     }
 
     /// Whether null is an operand. It stands for a missing field too.

@@ -4,7 +4,7 @@
 //! and its documents are compared with those of the newest edition.
 
 use cel::common::ast::{CallExpr, ComprehensionExpr, EntryExpr, Expr, IdedExpr, LiteralValue, operators};
-use trivet_base::document::unordered_date;
+use trivet_base::document::UnorderedText;
 use trivet_base::types::{Error, Result};
 
 use super::evaluator::value_of;
@@ -247,7 +247,8 @@ impl Compiler<'_> {
         }
 
         if matches!(name, operators::LESS | operators::LESS_EQUALS | operators::GREATER | operators::GREATER_EQUALS)
-            && let Some(cause) = operands.iter().find_map(|operand| unordered_date(operand.literal_text()?.as_bytes()))
+            && let Some(cause) =
+                operands.iter().find_map(|operand| UnorderedText::refusal_of_bound(operand.literal_text()?.as_bytes()))
         {
             self.mistake.get_or_insert(format!("has a bound that cannot work, because {cause}"));
         }

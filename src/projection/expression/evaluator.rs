@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::failure::{Failure, StepCount};
 use super::functions::{CallContext, call};
-use super::operators::{calculate, equals, order};
+use super::operators::{calculate, equals, sure_order};
 use super::patterns::Pattern;
 use super::place::ExpressionPlace;
 use super::tree::{Arithmetic, Comparison, Constant, Dialect, Expression, Function, Node, Operation, Reduction, Walk};
@@ -353,7 +353,7 @@ impl<'a> Evaluator<'a> {
             Comparison::Greater => Ordering::is_gt,
             Comparison::GreaterOrEqual => Ordering::is_ge,
         };
-        Ok(Value::Bool(holds(order(&left, &right, *dialect, steps)?.ok_or(Failure::NoOrder)?)))
+        Ok(Value::Bool(holds(sure_order(&left, &right, *dialect, steps)?)))
     }
 
     fn is_in(&mut self, operands: &'a [Node]) -> Evaluated<'a> {

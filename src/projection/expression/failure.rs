@@ -3,6 +3,8 @@
 use std::cell::Cell;
 use std::fmt;
 
+use trivet_base::document::UnorderedText;
+
 use crate::exact_number::SIDE_DIGITS_MAX;
 
 /// Maximum number of steps for one document. Another limit would change the rows of existing views.
@@ -20,6 +22,7 @@ pub enum Failure {
     NoObject,
     NoList,
     NoOrder,
+    UnorderedText(UnorderedText),
     /// A path leads into a list without naming an element.
     FieldOfList,
     /// The function of this name cannot use an argument.
@@ -48,6 +51,7 @@ impl fmt::Display for Failure {
                 "compares values of different types; convert one with string(FIELD) or timestamp(FIELD), and search a \
                  list with `in`",
             ),
+            Failure::UnorderedText(text) => write!(f, "gets {}", text.description()),
             Failure::FieldOfList => {
                 f.write_str("reads a field of a list; write LIST.exists(NAME, TEST) or LIST.sum(NAME, VALUE)")
             }

@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 
 use super::failure::{Failure, StepCount};
 use super::literals::parse_decimal;
-use super::operators::{calculate, order, rank, text_bytes};
+use super::operators::{calculate, order, rank, text_bytes, unordered_text};
 use super::times;
 use super::tree::{Arithmetic, Dialect, Function, Reduction};
 use super::value::Value;
@@ -25,7 +25,8 @@ pub fn call<'a>(function: Function, arguments: &[Value<'a>], context: &CallConte
     let first = &arguments[0];
     let second = arguments.get(1);
     let refused = || Failure::Argument(function.name());
-    let no_time = || Failure::NoTime(function.name());
+    let no_number = || unordered_text(first, *dialect).unwrap_or_else(refused);
+    let no_time = || unordered_text(first, *dialect).unwrap_or(Failure::NoTime(function.name()));
     if !matches!(function, Function::Arithmetic(_) | Function::Type | Function::Dyn) {
         steps.read(arguments.iter().map(text_bytes).sum())?;
     }
@@ -62,9 +63,13 @@ pub fn call<'a>(function: Function, arguments: &[Value<'a>], context: &CallConte
 
         Function::Int | Function::Uint => {
             steps.copy_text(text_bytes(first))?;
-            convert(function, &first.numeric(*dialect)).ok_or_else(refused)
+            convert(function, &first.numeric(*dialect)).ok_or_else(no_number)
         }
-        Function::Bool | Function::Bytes | Function::Decimal | Function::String => {
+        Function::Decimal => {
+            steps.copy_text(text_bytes(first))?;
+            convert(function, first).ok_or_else(no_number)
+        }
+        Function::Bool | Function::Bytes | Function::String => {
             steps.copy_text(text_bytes(first))?;
             convert(function, first).ok_or_else(refused)
         }
@@ -174,6 +179,12 @@ fn of_text<'a>(function: Function, text: &str, more: &[Value<'a>], steps: &StepC
         Function::LowerAscii => copied(&text.to_ascii_lowercase()),
         Function::Trim => copied(text.trim_ascii()),
         Function::Substring => copied(substring(text, more).ok_or_else(refused)?),
+        Function::Replace => {
+            let old = Some(part()?).filter(|old| !old.is_empty()).ok_or_else(refused)?;
+            let new = more[1].text().ok_or_else(refused)?;
+            steps.copy_text(text.len().saturating_add(text.matches(old).count().saturating_mul(new.len())))?;
+            Ok(Value::computed_text(&text.replace(old, new)))
+        }
         Function::Split => {
             let separator = Some(part()?).filter(|separator| !separator.is_empty()).ok_or_else(refused)?;
             steps.copy_values(text.len())?;

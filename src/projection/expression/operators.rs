@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use trivet_base::document::Number;
+use trivet_base::document::{Number, UnorderedText};
 
 use super::failure::{Failure, StepCount};
 use super::times;
@@ -56,7 +56,8 @@ pub fn calculate<'a>(
         }
         _ => {
             steps.read(text_bytes(left) + text_bytes(right))?;
-            times::calculate(operator, left, right).ok_or(Failure::NoNumber)
+            let unordered = || unordered_text(left, dialect).or(unordered_text(right, dialect));
+            times::calculate(operator, left, right).ok_or_else(|| unordered().unwrap_or(Failure::NoNumber))
         }
     }
 }
@@ -160,6 +161,29 @@ pub fn order(
     })
 }
 
+/// The failure for a text whose characters do not sort like its value.
+pub fn unordered_text(value: &Value<'_>, dialect: Dialect) -> Option<Failure> {
+    let text = value.text().filter(|_| dialect == Dialect::Sql)?;
+    UnorderedText::of(text.as_bytes()).map(Failure::UnorderedText)
+}
+
+/// Like [`order`], but fails where the values have no order, or only that of their characters.
+pub fn sure_order(
+    left: &Value<'_>,
+    right: &Value<'_>,
+    dialect: Dialect,
+    steps: &StepCount,
+) -> Result<Ordering, Failure> {
+    let is_value = |value: &Value<'_>| value.text().is_none_or(|it| UnorderedText::can_be_compared_with(it.as_bytes()));
+    if let Some(failure) = unordered_text(left, dialect).or(unordered_text(right, dialect))
+        && is_value(left)
+        && is_value(right)
+    {
+        return Err(failure);
+    }
+    order(left, right, dialect, steps)?.ok_or(Failure::NoOrder)
+}
+
 fn order_of_texts(one: &str, other: &str, dialect: Dialect) -> Ordering {
     let sorted = [one, other].map(|text| sort_text_of(text, dialect == Dialect::Sql));
     sorted[0].as_deref().unwrap_or(one).cmp(sorted[1].as_deref().unwrap_or(other))
@@ -168,6 +192,9 @@ fn order_of_texts(one: &str, other: &str, dialect: Dialect) -> Ordering {
 /// The order for `min` and `max`. As in the aggregates, decimal texts are numbers, and come before all other texts.
 pub fn rank(left: &Value<'_>, right: &Value<'_>, dialect: Dialect, steps: &StepCount) -> Result<Ordering, Failure> {
     let (one, other) = (left.numeric(dialect), right.numeric(dialect));
+    if let Some(failure) = unordered_text(left, dialect).or(unordered_text(right, dialect)) {
+        return Err(failure);
+    }
     if one.is_number() != other.is_number() && left.text().is_some() && right.text().is_some() {
         return Ok(other.is_number().cmp(&one.is_number()));
     }

@@ -186,6 +186,7 @@ pub enum Function {
     Lower,
     LowerAscii,
     Matches,
+    Replace,
     Round,
     Size,
     Split,
@@ -203,7 +204,7 @@ pub enum Function {
 const ARGUMENTS_MAX: usize = 16;
 
 /// The name of each function, and its number of arguments. `X.f(Y)` is the same call as `f(X, Y)`.
-pub const FUNCTIONS: [(&str, Function, RangeInclusive<usize>); 40] = [
+pub const FUNCTIONS: [(&str, Function, RangeInclusive<usize>); 41] = [
     ("abs", Function::Abs, 1..=1),
     ("avg", Function::Reduce(Reduction::Avg), 1..=1),
     ("bool", Function::Bool, 1..=1),
@@ -232,6 +233,7 @@ pub const FUNCTIONS: [(&str, Function, RangeInclusive<usize>); 40] = [
     ("matches", Function::Matches, 2..=2),
     ("max", Function::Reduce(Reduction::Max), 1..=ARGUMENTS_MAX),
     ("min", Function::Reduce(Reduction::Min), 1..=ARGUMENTS_MAX),
+    ("replace", Function::Replace, 3..=3),
     ("round", Function::Round, 1..=2),
     ("size", Function::Size, 1..=1),
     ("split", Function::Split, 2..=2),
@@ -306,6 +308,14 @@ impl Expression {
             Some(_) => Dialect::Field,
             None => Dialect::Condition,
         };
+
+        // Nodes of the previous release lack this function, and would compute other rows.
+        let mut replaces = false;
+        self.root.visit(&mut |node| replaces |= matches!(node.operation, Operation::Call(Function::Replace)));
+        if replaces && self.dialect != Dialect::Sql {
+            let cause = "calls replace, which needs the newest feature level: run `trivet cluster upgrade`";
+            self.mistake.get_or_insert(Error::invalid(format!("{} {cause}", self.place)));
+        }
     }
 
     /// An expression with the place and the rules of this one.

@@ -157,3 +157,13 @@ fn a_lookup_takes_a_day_for_its_midnight() {
         assert_eq!(found, expected, "{lookup:?}");
     }
 }
+
+#[test]
+fn replace_turns_an_amount_with_a_currency_into_a_number_once_all_nodes_know_it() {
+    let sum = view(json!({}), Some("sum(decimal(doc.a.replace('$', '').replace(',', '')))"));
+    let total = rows(&sum, Edition::Current, &with_values(r#""$1,275" "$9.50""#));
+    assert_eq!(total[0].1, r#"{"x":1284.5}"#);
+
+    assert!(sum.check_expressions(Edition::Current).is_ok());
+    assert!(sum.check_expressions(Edition::Previous).is_err());
+}

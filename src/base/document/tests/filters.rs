@@ -219,6 +219,28 @@ fn a_value_of_another_type_is_unequal_and_fails_a_bound_that_decides_on_its_row(
 }
 
 #[test]
+fn a_bound_fails_on_a_stored_date_or_amount_that_does_not_sort() {
+    let row = br#"{"day": "31-12-2018", "price": "$1,275", "town": "a"}"#;
+    let refusal = |tests: &[&str]| {
+        let tests: Vec<FieldTest> = tests.iter().map(|test| test.parse().expect("a test")).collect();
+        let checked = RowFilter::new(&tests, |_| None).and_then(|filter| {
+            let mut evidence = Evidence::default();
+            filter.passes(row, &mut evidence);
+            evidence.check_page(&filter)
+        });
+        checked.err().map(|error| error.message).unwrap_or_default()
+    };
+
+    assert!(refusal(&["day >= 2019-01-01"]).starts_with("day holds a date"));
+    assert!(refusal(&["price > 1000"]).starts_with("price holds an amount"));
+    assert!(refusal(&["price > \"1000\""]).starts_with("price holds an amount"));
+    assert!(refusal(&["price > $1000"]).contains("the amount $1000 has no order"));
+    for tests in [&["day = 31-12-2018"][..], &["day >= 2019-01-01", "town = b"], &["price < M"]] {
+        assert_eq!(refusal(tests), "", "{tests:?}");
+    }
+}
+
+#[test]
 fn a_test_is_refused_if_its_field_always_had_another_type_and_doubted_if_it_was_missing() {
     let rows = [r#"{"at": 5, "zip": null, "tags": [], "to": {}}"#, r#"{"at": 6, "zip": "01", "note": null}"#, "7"];
     for (test, doubt) in [

@@ -92,3 +92,20 @@ fn an_amount_in_a_text_leaves_a_gap_where_it_would_sort_as_a_text() {
         assert_eq!(gaps(LIST, &source, &sales), [""; 0]);
     }
 }
+
+#[test]
+fn a_date_or_amount_that_does_not_sort_leaves_a_gap_wherever_it_would_be_ordered() {
+    for (unordered, ordered) in [("31-12-2018", "2018-12-31"), ("Jan 1, 2023", "2023-01-01"), ("$1,275", "1275")] {
+        let sales = [json!([{"user": "a", "n": unordered}, {"user": "b", "n": ordered}])];
+        assert_eq!(gaps(LIST, "partition_by = 'user'\norder_by = ['n']", &sales), ["a 0"]);
+        assert_eq!(gaps(LIST, "partition_by = 'user'\nwhere = \"doc.n >= '2019'\"", &sales), ["a 0"]);
+        assert_eq!(gaps(LIST, "partition_by = 'user'\nwhere = \"doc.n < 'M' && doc.n != ''\"", &sales), [""; 0]);
+
+        for aggregate in ["min(n)", "max(n)", "max(max(doc.n, doc.n))"] {
+            let view = format!("kind = 'aggregate'\naggregates.x = '{aggregate}'");
+            assert_eq!(gaps(&view, "partition_by = 'user'", &sales), ["a 0"], "{aggregate}");
+        }
+        let groups = "kind = 'aggregate'\naggregates.x = 'count'\norder_by = ['n']";
+        assert_eq!(gaps(groups, "partition_by = 'user'\ngroup_by = ['n']", &sales).len(), 1);
+    }
+}
