@@ -11,7 +11,7 @@ pub mod types {
         Action, Allowance, Answer, Change, ChangeKind, ChangesPage, Check, Class, ClusterId, Comparison, Condition,
         Epoch, Error, Failed, FieldChange, FieldEdit, FieldTest, FilteredBounds, Header, Kind, Lookup, NodeId,
         Observed, Operation, Outcome, Page, Partitioning, Period, RateLimit, ReadLevel, Reason, RequestId, Result,
-        Role, Row, ScanBounds, ScanRequest, ShardId, Sharing, TableDescriptor, TableId, TableState, Test, Timestamp,
-        Token, TraceParent, Transaction, Versioned, ViewDescriptor, ViewKey, ViewRow, Write,
+        Role, Row, ScanBounds, ScanRequest, SetMember, ShardId, Sharing, TableDescriptor, TableId, TableState, Test,
+        Timestamp, Token, TraceParent, Transaction, Versioned, ViewDescriptor, ViewKey, ViewRow, Write,
     };
 }

@@ -187,6 +187,13 @@ impl Client {
         Client { core: self.core.clone(), origin: CallOrigin { beyond_cut: true, ..self.origin.clone() } }
     }
 
+    /// Returns a client whose writes may change protected tables. It is meant for rollbacks and restores of a whole set,
+    /// and needs the right `schema` on all protected tables of that set.
+    #[doc(hidden)]
+    pub fn overriding_protection(&self) -> Client {
+        Client { core: self.core.clone(), origin: CallOrigin { overrides_protection: true, ..self.origin.clone() } }
+    }
+
     /// Returns a client with this class and this user, where given.
     #[doc(hidden)]
     pub fn called_by(&self, class: Option<Class>, user: Option<&str>) -> Client {

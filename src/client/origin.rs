@@ -24,6 +24,8 @@ pub(super) struct CallOrigin {
     pub(super) unless_version: Option<Timestamp>,
     /// Whether reads want the stored rows, whatever the role of the cluster.
     pub(super) beyond_cut: bool,
+    /// Whether writes ask to change protected tables.
+    pub(super) overrides_protection: bool,
     /// The id of the node that received the last call. The next call goes there too, while that node is healthy.
     pub(super) last_node: Option<Arc<AtomicU64>>,
 }

@@ -35,6 +35,7 @@ pub(super) fn table(id: u32, name: &str, partitioning: Partitioning, shards: &[(
         default_ttl_ms: None,
         state: TableState::Ready,
         view: None,
+        set: None,
     };
     let layout = Layout::of(&table);
     let points: Vec<Bytes> = match table.partitioning {

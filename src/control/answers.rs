@@ -30,6 +30,7 @@ use crate::policies::settings::{self, SettingsAsk, ValuesAsk};
 use crate::schema::alter::{self, AlterAsk, RenameAsk};
 use crate::schema::holds::{self, HoldAsk};
 use crate::schema::migration::changed_rows::{self, DigestsAsk};
+use crate::schema::sets::{self, MarkAsk};
 use crate::schema::tables::{self, CreateAsk, DropAsk};
 use crate::schema::views;
 use crate::sharding::guests::{self, LeaveAsk};
@@ -87,6 +88,7 @@ async fn answer_at_once(dispatcher: &Dispatcher, kind: &str, body: &[u8]) -> Res
         CreateAsk::KIND => lead(writer, body, |ask| tables::create_here(writer, started, ask)).await,
         AlterAsk::KIND => lead(writer, body, |ask| alter::alter_here(writer, ask)).await,
         RenameAsk::KIND => lead(writer, body, |ask| alter::rename_here(writer, ask)).await,
+        MarkAsk::KIND => lead(writer, body, |ask| sets::mark_here(writer, ask)).await,
         DropAsk::KIND => lead(writer, body, |ask| tables::drop_here(writer, ask)).await,
         UpgradeAsk::KIND => lead(writer, body, |ask| levels::upgrade_here(writer, ask)).await,
         RulesAsk::KIND => lead(writer, body, |ask| rules::change_rules_here(writer, ask)).await,

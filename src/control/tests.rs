@@ -689,6 +689,7 @@ fn a_new_shard_starts_even_if_the_replica_that_should_bootstrap_it_is_lost() {
         default_ttl_ms: None,
         view: None,
         empties: false,
+        set: None,
     };
     let nodes = [2, 1, 3].map(NodeId).to_vec();
     let build = |directory: &Directory| {

@@ -14,6 +14,9 @@ impl Definition {
     /// Any path in `partition_by` can hold `42.0`, which has the tag of 42, and any path in `order_by` a midnight, which
     /// sorts like its day. Only `orders_by_user` is known to meet neither: the order service writes each `user_id` as a
     /// text, and each `created_ms` as an integer.
+    ///
+    /// That exception describes the data of 0.6.0, and ends with its edition. The mark of a set cannot replace it: a mark
+    /// says nothing about values, and comes only after the level has risen and the migration has begun.
     pub fn changes_with_sql_results(&self) -> bool {
         let is_count = |(_, measure): &(String, Measure)| {
             matches!(measure, Measure::Function(Function::Count) | Measure::CountValues(_))

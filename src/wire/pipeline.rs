@@ -33,6 +33,8 @@ pub struct IncomingCall {
     pub forwarded: bool,
     /// Whether a read wants the stored rows, whatever the role of the cluster.
     pub beyond_cut: bool,
+    /// Whether a write asks to change a protected table.
+    pub overrides_protection: bool,
     /// The table's id, if the caller knows it.
     pub table: Option<TableId>,
     /// How important the call is, if the caller says so.
@@ -100,6 +102,7 @@ pub fn call(call: v1::Call, limits: &Limits) -> IncomingCall {
         patience: (call.deadline_ms != 0).then(|| Duration::from_millis(call.deadline_ms.into())),
         forwarded: call.forwarded,
         beyond_cut: call.beyond_cut,
+        overrides_protection: call.overrides_protection,
         table: Some(TableId(call.table_id)).filter(|id| id.0 != 0),
         // Only nodes make calls that are never refused.
         rank: Rank::from_number(call.rank).filter(|rank| call.forwarded || *rank != Rank::TOP),

@@ -134,6 +134,7 @@ impl Names {
             id: self.former?,
             new_name: self.aside.clone(),
             restart_history: false,
+            set: None,
         })
     }
 }
@@ -218,6 +219,7 @@ impl<'a> RestorePlan<'a> {
                 name: names.staging.clone(),
                 new_name: names.name.clone(),
                 restart_history: true,
+                set: None,
             });
         }
         renamings

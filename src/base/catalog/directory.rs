@@ -455,6 +455,7 @@ mod tests {
             read_replicas: 0,
             read_replica_zone: None,
             view: None,
+            set: None,
             history_ms: 0,
             default_ttl_ms: None,
             state,

@@ -31,6 +31,7 @@ mod request;
 mod rule;
 mod schema;
 mod seen_requests;
+mod set;
 mod source_age;
 mod template;
 mod text;
@@ -90,6 +91,7 @@ pub use schema::{
     SplitIntent, TABLE_NAME_BYTES_MAX, TableDescriptor, TableRef, TableState, ViewDescriptor, check_table_name,
 };
 pub use seen_requests::SeenRequests;
+pub use set::SetMember;
 pub use template::Template;
 pub(crate) use text::needs_percent;
 pub use text::{percent_decoded, percent_encoded};

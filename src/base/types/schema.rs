@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
-use super::{Edition, Epoch, Error, Incarnation, Migration, NodeId, Reason, ReplicaId, Result, ShardId, TableId};
+use super::{
+    Edition, Epoch, Error, Incarnation, Migration, NodeId, Reason, ReplicaId, Result, SetMember, ShardId, TableId,
+};
 
 /// Longest table name, in bytes.
 pub const TABLE_NAME_BYTES_MAX: usize = 128;
@@ -98,6 +100,9 @@ pub struct TableDescriptor {
     /// Definition and state of the view, if the table is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub view: Option<ViewDescriptor>,
+    /// The set that the table or view belongs to, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub set: Option<SetMember>,
 }
 
 /// Definition and state of a view. Only view maintenance writes to its rows.

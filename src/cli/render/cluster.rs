@@ -91,6 +91,9 @@ pub fn table_json(details: &TableDetails) -> Value {
     if let Some(ttl_ms) = table.default_ttl_ms {
         json["default_ttl_ms"] = ttl_ms.into();
     }
+    if let Some(member) = &table.set {
+        json["set"] = json!({"name": member.set, "protected": member.protected, "family": member.family});
+    }
     json
 }
 
@@ -155,7 +158,7 @@ pub fn tables(list: &[TableDetails]) -> String {
 pub fn table(details: &TableDetails) -> String {
     let table = &details.table;
     format!(
-        "{} {} (id {}): {}, {}, {}{} each, history {}{}\n{}\n{}",
+        "{} {} (id {}): {}, {}, {}{} each, history {}{}\n{}{}\n{}",
         if table.view.is_some() { "view" } else { "table" },
         table.name,
         table.id.0,
@@ -165,9 +168,18 @@ pub fn table(details: &TableDetails) -> String {
         read_replicas(table),
         show_duration_ms(table.history_ms),
         table.default_ttl_ms.map(|ttl_ms| format!(", default ttl {}", show_duration_ms(ttl_ms))).unwrap_or_default(),
+        membership(table),
         missing_copies(table),
         shards(std::slice::from_ref(details))
     )
+}
+
+/// A line about the set of a table or view, if it has one; otherwise empty.
+fn membership(table: &TableDescriptor) -> String {
+    let Some(member) = &table.set else { return String::new() };
+    let protected = if member.protected { "; only its service writes it" } else { "" };
+    let family = if member.family { "; placed with the set's family" } else { "" };
+    format!("  member of the set {}{protected}{family}\n", member.set)
 }
 
 /// A note for a table that has fewer voters than desired, with the remedy; otherwise empty.
@@ -472,6 +484,7 @@ mod tests {
             default_ttl_ms: None,
             state: TableState::Ready,
             view: None,
+            set: None,
         };
         let shards = u32::try_from(cuts.len() + 1).expect("few");
         let layout = Layout::of(&table);

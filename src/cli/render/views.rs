@@ -341,6 +341,7 @@ mod tests {
             default_ttl_ms: None,
             state: TableState::Ready,
             view: Some(descriptor),
+            set: None,
         };
         let ranges = Layout::of(&table).initial_ranges(2, &[]).expect("ranges");
         let shard = |(at, (start, end)): (u64, (Bytes, Bytes))| ShardDetails {

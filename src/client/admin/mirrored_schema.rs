@@ -3,7 +3,7 @@
 //! Such a cluster refuses the ordinary calls. These name the link id of its mirror row, which is new with each role. So
 //! a runner that has missed a promotion changes nothing.
 
-use trivet_base::types::{Edition, LinkId, Result};
+use trivet_base::types::{Edition, LinkId, Result, SetMember};
 use trivet_wire::admin::{NewTable, NewView, Renaming, TableChange, TableDetails};
 use trivet_wire::proto::v1::{self, step::Request};
 
@@ -58,6 +58,11 @@ impl MirroredSchema {
     pub async fn rename_tables(&self, tables: Vec<Renaming>) -> Result<()> {
         let tables = tables.into_iter().map(Into::into).collect();
         self.run(Request::RenameTables(v1::RenameTablesRequest { tables })).await
+    }
+
+    /// Copies the marks of tables and views. `None` removes a mark.
+    pub async fn copy_marks(&self, marks: Vec<(String, Option<SetMember>)>) -> Result<()> {
+        self.run(Request::MarkSets(marks.into_iter().collect())).await
     }
 
     /// Like [`Admin::drop_table`].

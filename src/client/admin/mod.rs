@@ -13,6 +13,7 @@ mod locality;
 mod mirror;
 pub mod mirrored_schema;
 pub mod rights;
+mod sets;
 mod settings;
 mod zones;
 

@@ -85,13 +85,22 @@ impl Table {
     /// Prepares a rollback of the keys within the bounds to their state at `to`. Keys that were created since then will
     /// be deleted, and deleted ones will return.
     ///
-    /// Errors: `HISTORY_TRIMMED` if a shard's history does not reach back to `to`; `READ_ONLY_TABLE` for a view;
-    /// `INVALID_REQUEST` for a tag that no key can have.
+    /// Errors: `HISTORY_TRIMMED` if a shard's history does not reach back to `to`; `READ_ONLY_TABLE` for a view or a
+    /// protected table; `INVALID_REQUEST` for a tag that no key can have.
     pub async fn plan_rollback(&self, bounds: ScanBounds, to: Timestamp) -> Result<Rollback> {
         let admin = Admin::new(self.core.clone());
         let descriptor = admin.table(self.name()).await?.table;
         if descriptor.view.is_some() {
             let text = format!("{} is a view, whose rows follow from its sources: roll those back", self.name());
+            return Err(Error::new(Reason::ReadOnlyTable, text));
+        }
+        if let Some(member) = descriptor.protection().filter(|_| !self.origin.overrides_protection) {
+            let text = format!(
+                "the table {name} belongs to the service {}, whose tables are only rolled back whole and together: run \
+                 `trivet rollback {name} --all`",
+                member.set,
+                name = self.name()
+            );
             return Err(Error::new(Reason::ReadOnlyTable, text));
         }
         // In a hash table no tag contains `{…}`, so this rollback would match no key. Range tables allow braces.

@@ -93,6 +93,8 @@ pub(crate) struct CallOptions {
     pub forwarded: bool,
     /// A read gets the stored rows, whatever the role of the cluster.
     pub beyond_cut: bool,
+    /// A write asks to change a protected table.
+    pub overrides_protection: bool,
     /// A read of one key gets an empty value if the key has this version.
     pub unless_version: Option<Timestamp>,
     /// Rules see this address instead of that of the connection.
@@ -310,6 +312,7 @@ pub(crate) fn encode_call(
 ) -> wire::proto::v1::Call {
     let mut call = wire::encode_call(0, table, request, timeout, options.forwarded);
     call.beyond_cut = options.beyond_cut;
+    call.overrides_protection = options.overrides_protection;
     if let Some(address) = options.address {
         call.caller_address = address.to_string();
     }

@@ -197,8 +197,8 @@ impl Core {
         let mut retries = RetryState::new(repeatable, now, deadline);
 
         let mut is_first = true;
-        // Unary calls cannot read beyond the cut.
-        let is_pipelined = self.options.pipelined || origin.beyond_cut;
+        // Unary calls cannot read beyond the cut, or override a protection.
+        let is_pipelined = self.options.pipelined || origin.beyond_cut || origin.overrides_protection;
         // A request for changes waits in the node, where it would keep its place from other calls.
         let needs_place = !is_pipelined
             && !matches!(request, Request::Changes(_))
@@ -302,6 +302,7 @@ impl Core {
         let options = CallOptions {
             forwarded: false,
             beyond_cut: origin.beyond_cut,
+            overrides_protection: origin.overrides_protection,
             unless_version: origin.unless_version,
             address: origin.address,
         };

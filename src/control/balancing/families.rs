@@ -1,6 +1,6 @@
 //! Finds the families of the cluster. `placement::families` decides where they lie.
 //!
-//! Tables are related in three ways: the catalog declares their family, they are tables of the order service, or they
+//! Tables are related in three ways: the catalog declares their family, they are in the family of a set, or they
 //! are *partners*, which the nodes have often seen in one transaction. A table with an owner is a family by itself. A
 //! view joins the family of its first source that has one.
 
@@ -12,7 +12,6 @@ use trivet_base::catalog::Directory;
 use trivet_base::keyspace::SlotRange;
 use trivet_base::types::{NodeId, Partitioning, ShardDescriptor, TableDescriptor, TableId};
 use trivet_client::leftovers::{STAGING, is_staging};
-use trivet_client::orders::schema::{CHECKOUT_TABLES, ORDER_KEYS, ORDERS};
 use trivet_node::Node;
 use trivet_node::transactions::{PartnersAsk, TablePair};
 
@@ -88,10 +87,8 @@ fn related(directory: &Directory, partners: &[TablePair]) -> Vec<BTreeSet<TableI
         }
     }
 
-    // Other programs also call a table `orders`, so the names count only beside the table of business keys.
-    if order_tables(directory).any(|table| final_name(&table.name) == ORDER_KEYS) {
-        relations.push(order_tables(directory).map(|table| table.id).collect());
-    }
+    let sets: BTreeSet<&str> = tables().filter_map(|table| Some(table.set.as_ref()?.set.as_str())).collect();
+    relations.extend(sets.into_iter().map(|set| family_of_set(directory, set)).filter(|family| !family.is_empty()));
 
     let mut families = connected(relations.into_iter().chain(declared.into_values()));
     for view in tables() {
@@ -118,18 +115,10 @@ fn connected(relations: impl Iterator<Item = BTreeSet<TableId>>) -> Vec<BTreeSet
     families
 }
 
-/// The tables with a name that the transactions of orders use, and those that a restore fills to replace them.
-pub fn order_tables(directory: &Directory) -> impl Iterator<Item = &TableDescriptor> {
-    directory
-        .tables()
-        .map(|entry| &entry.descriptor)
-        .filter(|table| table.view.is_none() && is_order_table(&table.name))
-}
-
-/// Whether the transactions of orders use a table with this name, once its restore has ended.
-pub fn is_order_table(name: &str) -> bool {
-    let name = final_name(name);
-    name == ORDERS || name == ORDER_KEYS || CHECKOUT_TABLES.contains(&name)
+/// The tables in the family of a set, including those that a restore fills to replace them.
+pub fn family_of_set(directory: &Directory, set: &str) -> BTreeSet<TableId> {
+    let is_in_family = |table: &&TableDescriptor| table.set.as_ref().is_some_and(|it| it.family && it.set == set);
+    directory.tables().map(|entry| &entry.descriptor).filter(is_in_family).map(|table| table.id).collect()
 }
 
 /// The name that a table has once its restore has ended.

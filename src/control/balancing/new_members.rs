@@ -5,10 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use trivet_base::catalog::change::{NewTable, SHARDS_MAX};
 use trivet_base::catalog::{Directory, Load};
 use trivet_base::types::{NodeId, Partitioning, Slot, TableId};
-use trivet_client::orders::schema::ORDER_KEYS;
 use trivet_node::Node;
 
-use crate::balancing::families::{self, final_name, hashed_shards, is_order_table, order_tables};
+use crate::balancing::families::{self, family_of_set, final_name, hashed_shards};
 use crate::placement::families::{SLOTS, Slots, slot_at};
 
 /// The family that a new table joins. It is empty for a table without one.
@@ -16,8 +15,8 @@ use crate::placement::families::{SLOTS, Slots, slot_at};
 pub struct Relatives {
     /// The slots and the voters of the members' shards.
     shards: Vec<(Slots, BTreeSet<NodeId>)>,
-    /// Whether the new table turns the tables of orders into a family, which begins with one home.
-    begins_orders: bool,
+    /// Whether the new table is the second one in the family of a set, which begins with one home.
+    begins_family: bool,
 }
 
 impl Relatives {
@@ -28,9 +27,10 @@ impl Relatives {
         }
 
         let id_of = |name: &str| directory.table_by_name(name).map(|entry| entry.descriptor.id);
-        let keys = order_tables(directory).find(|known| final_name(&known.name) == ORDER_KEYS).map(|known| known.id);
-        let begins_orders = keys.is_none() && table.view.is_none() && final_name(&table.name) == ORDER_KEYS;
-        let named = beside.and_then(id_of).or(keys.filter(|_| table.view.is_none() && is_order_table(&table.name)));
+        let member = table.set.as_ref().filter(|member| member.family);
+        let of_set = member.map(|member| family_of_set(directory, &member.set)).unwrap_or_default();
+        let begins_family = of_set.len() == 1;
+        let named = beside.and_then(id_of).or(of_set.first().copied());
 
         // A view follows its sources, and an emptied or restored table follows the one that it replaces.
         let placed = families::placed_together(node, directory);
@@ -39,15 +39,15 @@ impl Relatives {
         let sources = || table.view.iter().flat_map(|view| &view.sources).copied();
         let followed = || named.into_iter().chain(sources()).chain(id_of(final_name(&table.name))).find_map(family_of);
         let first_relative = || named.or(sources().find(has_owner)).map(|id| families::members_of(directory, id));
-        let tables: BTreeSet<TableId> = match begins_orders {
-            true => order_tables(directory).map(|known| known.id).collect(),
+        let tables: BTreeSet<TableId> = match begins_family {
+            true => of_set,
             false => followed().or_else(first_relative).unwrap_or_default(),
         };
 
         let shards = hashed_shards(directory, &tables).into_iter();
         Relatives {
             shards: shards.map(|(shard, slots)| (slots, shard.voter_nodes().collect())).collect(),
-            begins_orders,
+            begins_family,
         }
     }
 
@@ -68,7 +68,7 @@ impl Relatives {
         let count = placed.len();
         let only_home: Option<BTreeSet<NodeId>> = placed
             .first()
-            .filter(|_| self.begins_orders)
+            .filter(|_| self.begins_family)
             .map(|first| self.most_common(|_| true).cloned().unwrap_or_else(|| first.iter().copied().collect()));
 
         for (at, voters) in placed.iter_mut().enumerate() {

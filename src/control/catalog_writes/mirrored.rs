@@ -77,6 +77,6 @@ fn replaced(table: &TableDescriptor) -> Option<TableId> {
 
 /// Whether a table changes in something that a mirror copies. A view's definition changes only with a name.
 fn differs(old: &TableDescriptor, new: &TableDescriptor) -> bool {
-    (&old.name, &old.state, old.history_ms, old.default_ttl_ms)
-        != (&new.name, &new.state, new.history_ms, new.default_ttl_ms)
+    (&old.name, &old.state, old.history_ms, old.default_ttl_ms, &old.set)
+        != (&new.name, &new.state, new.history_ms, new.default_ttl_ms, &new.set)
 }

@@ -220,6 +220,7 @@ mod tests {
             default_ttl_ms: None,
             state: TableState::Ready,
             view: None,
+            set: None,
         })
     }
 

@@ -89,7 +89,7 @@ pub async fn create_quotas_table(node: &Node) -> Result<()> {
     if node.directory().name_is_taken(QUOTAS_TABLE) {
         return Ok(());
     }
-    match Box::pin(create_table(node, NewTable::hash(QUOTAS_TABLE, 0), None, Default::default())).await {
+    match Box::pin(create_table(node, NewTable::hash(QUOTAS_TABLE, 0), None, Default::default(), None)).await {
         Err(error) if error.reason != Reason::TableExists => Err(error),
         _ => Ok(()),
     }

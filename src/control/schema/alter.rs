@@ -13,6 +13,7 @@ use crate::catalog_writes::writer::CatalogWriter;
 use crate::handle::Control;
 use crate::requests::ask_leader;
 use crate::schema::locality::{check_change, check_owner_can_end};
+use crate::schema::sets::require_sets;
 use crate::schema::tables::{CreateAsk, describe_table, request_creation};
 use crate::sharding::copies;
 use crate::sharding::shards::details_of;
@@ -88,6 +89,10 @@ impl Control {
 
 /// Renames tables and views, all together or not at all.
 pub async fn rename_tables(node: &Node, tables: Vec<Renaming>) -> Result<()> {
+    if tables.iter().any(|table| table.set.is_some()) {
+        require_sets(node).await?;
+    }
+
     let revision = ask_leader(node, &RenameAsk(tables)).await?;
     wait_until_known(node, revision).await;
     Ok(())

@@ -1,14 +1,13 @@
 //! Decides whether a view has cuts, if its definition does not say.
 //!
 //! Cuts make a view show whole transactions, so they are the default. But they need all shards of its tables. So local
-//! views and the views of orders have workers instead, which keep serving the other owners while a shard is down.
+//! views and the views of a set have workers instead, which keep serving the other owners while a shard is down.
 //!
-//! A view keeps the choice of its creation. When an owner changes it, `migration` rebuilds the view.
+//! A view keeps the choice of its creation. When an owner or a mark changes it, `migration` rebuilds the view.
 
 use trivet_base::catalog::Directory;
 use trivet_base::types::{Edition, ViewDescriptor};
 use trivet_client::leftovers::name_in_use;
-use trivet_client::orders::schema::is_view_of_orders;
 use trivet_projection::{BadDocuments, Definition, OwnerPath};
 
 /// The [`ViewDescriptor::default_cuts`] that a view should have in this edition.
@@ -20,7 +19,7 @@ pub(super) fn desired(directory: &Directory, view: &ViewDescriptor, edition: Edi
 
     definition.whole_transactions.is_none()
         && definition.on_bad_document != BadDocuments::Stop
-        && !belongs_to_orders(definition.clone())
+        && !belongs_to_set(directory, &definition)
         && !can_be_local(directory, view, &definition)
 }
 
@@ -29,10 +28,10 @@ pub(super) fn are_outdated(directory: &Directory, view: &ViewDescriptor) -> bool
     view.ready && view.default_cuts != desired(directory, view, view.edition)
 }
 
-/// Whether orders read the view, or will after a restore has renamed it.
-fn belongs_to_orders(mut definition: Definition) -> bool {
-    definition.name = name_in_use(&definition.name).to_owned();
-    is_view_of_orders(&definition.to_json())
+/// Whether the view belongs to a set. So does its replacement, and a view that a restore builds or has put aside.
+fn belongs_to_set(directory: &Directory, definition: &Definition) -> bool {
+    let in_use = directory.table_by_name(name_in_use(&definition.name)).map(|entry| &entry.descriptor);
+    in_use.is_some_and(|table| table.view.is_some() && table.set.is_some())
 }
 
 /// Whether the view is partitioned by the owner of its source. A link suspends the owner. So does a mirror, but its views

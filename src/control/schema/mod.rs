@@ -8,6 +8,7 @@ pub mod holds;
 pub mod locality;
 pub mod migration;
 pub mod owner_samples;
+pub mod sets;
 pub mod tables;
 pub mod view_details;
 pub mod view_samples;

@@ -9,8 +9,8 @@ use trivet_base::catalog::change::{self, Creation, LocalityChange, REPLICATION_D
 use trivet_base::catalog::{Directory, HistoryRow, NodeState, TableEntry};
 use trivet_base::runtime::{Attempts, Instant};
 use trivet_base::types::{
-    Edition, Error, Migration, NodeId, Partitioning, Reason, Result, ShardDescriptor, ShardId, TableDescriptor,
-    TableId, Timestamp, ViewDescriptor,
+    Edition, Error, Migration, NodeId, Partitioning, Reason, Result, SetMember, ShardDescriptor, ShardId,
+    TableDescriptor, TableId, Timestamp, ViewDescriptor,
 };
 use trivet_node::Node;
 use trivet_node::peers::ask::Question;
@@ -29,6 +29,7 @@ use crate::placement::{self, Candidate};
 use crate::requests::{CHANGE_TIMEOUT, ask_leader, report_within};
 use crate::schema::default_cuts;
 use crate::schema::locality::check_change;
+use crate::schema::sets::require_sets;
 use crate::sharding::copies;
 use crate::sharding::copies::ADD_A_NODE;
 use crate::sharding::shards::details_of;
@@ -78,6 +79,9 @@ pub struct CreateAsk {
     /// The path of the owner.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     owner: Option<String>,
+    /// The set that the new table joins.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    set: Option<SetMember>,
     /// The view that the new one migrates, as the leader has seen it. Such a request never leaves the leader.
     #[serde(skip)]
     migrates: Option<TableDescriptor>,
@@ -108,6 +112,7 @@ impl CreateAsk {
             empties: false,
             beside: None,
             owner: None,
+            set: None,
             migrates: None,
         }
     }
@@ -264,18 +269,19 @@ impl Control {
 
     /// Like [`Control::create_table`], with a default time to live in milliseconds.
     pub fn create_table_with_ttl(&self, request: NewTable, ttl_ms: Option<u64>) -> BoxFuture<'_, Result<TableDetails>> {
-        self.create_table_with_locality(request, ttl_ms, LocalityChange::default())
+        self.create_table_with_locality(request, ttl_ms, LocalityChange::default(), None)
     }
 
-    /// Like [`Control::create_table_with_ttl`], with a family and an owner.
+    /// Like [`Control::create_table_with_ttl`], with a family, an owner and a set.
     #[doc(hidden)]
     pub fn create_table_with_locality(
         &self,
         request: NewTable,
         ttl_ms: Option<u64>,
         locality: LocalityChange,
+        set: Option<SetMember>,
     ) -> BoxFuture<'_, Result<TableDetails>> {
-        Box::pin(create_table(&self.node, request, ttl_ms, locality))
+        Box::pin(create_table(&self.node, request, ttl_ms, locality, set))
     }
 
     /// Drops a table and all its data. Returns the table's id, which is never used again.
@@ -302,17 +308,21 @@ impl Control {
     }
 }
 
-/// Like [`request_creation`], for a table with a default time to live and a locality.
+/// Like [`request_creation`], for a table with a default time to live, a locality and a set.
 pub async fn create_table(
     node: &Node,
     request: NewTable,
     default_ttl_ms: Option<u64>,
     locality: LocalityChange,
+    set: Option<SetMember>,
 ) -> Result<TableDetails> {
     check_change(node, &locality)?;
+    if set.is_some() {
+        require_sets(node).await?;
+    }
 
     let LocalityChange { beside, owner, .. } = locality;
-    request_creation(node, CreateAsk { default_ttl_ms, beside, owner, ..CreateAsk::from_request(request) }).await
+    request_creation(node, CreateAsk { default_ttl_ms, beside, owner, set, ..CreateAsk::from_request(request) }).await
 }
 
 /// Asks the leader of shard 0 to create a table or view, and waits until its shards have leaders.
@@ -370,6 +380,7 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
                 ..view
             }),
             empties: request.empties || request.supersedes(directory),
+            set: request.set.clone(),
         };
 
         let relatives = Relatives::of(node, directory, &new, request.beside.as_deref());

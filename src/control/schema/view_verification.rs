@@ -278,6 +278,7 @@ mod tests {
             default_ttl_ms: None,
             state: TableState::Ready,
             view: None,
+            set: None,
         };
         let layout = Layout { table: descriptor.id, partitioning: Partitioning::Hash };
 

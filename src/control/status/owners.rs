@@ -7,7 +7,6 @@ use futures::future::join_all;
 use trivet_base::catalog::{Directory, TableEntry};
 use trivet_base::types::{NodeId, Partitioning, QUEUE_TABLE_PREFIX};
 use trivet_client::leftovers::is_leftover;
-use trivet_client::orders::schema::{ORDER_KEYS, ORDERS, ORDERS_OWNER};
 use trivet_node::Node;
 
 use crate::schema::locality::views_by_owner;
@@ -31,9 +30,16 @@ pub async fn suggestions(node: &Node) -> Vec<String> {
         }
     }
 
-    // New orders lie beside their users, whatever the stored ones do. So they need no sample, and come first.
-    let of_orders = directory.name_is_taken(ORDER_KEYS).then(|| candidates.remove(&(ORDERS, ORDERS_OWNER.to_owned())));
-    let mut notes = Vec::from_iter(of_orders.flatten().map(|views| note(ORDERS, ORDERS_OWNER, &views)));
+    // A service puts new rows beside the owners of its own views, whatever the stored ones do. So its tables need no
+    // sample, and come first.
+    let mark = |name: &str| directory.table_by_name(name).and_then(|entry| entry.descriptor.set.as_ref());
+    let mut notes = Vec::new();
+    candidates.retain(|(table, path), views| {
+        let is_of_service = mark(table).is_some_and(|member| member.protected && member.family)
+            && views.iter().any(|view| mark(view).is_some());
+        notes.extend(is_of_service.then(|| note(table, path, views)));
+        !is_of_service
+    });
 
     let mut samples = Vec::new();
     for (table, path) in candidates.keys().take(CANDIDATES_MAX) {

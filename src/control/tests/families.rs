@@ -1,11 +1,12 @@
-//! The tables of orders spread, split, merge and leave full disks slice by slice, on running nodes.
+//! The tables of a set spread, split, merge and leave full disks slice by slice, on running nodes.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use trivet_base::runtime::random_u64;
-use trivet_base::types::{Action, NodeId, Rank, Request, RequestId, ShardId, Transaction};
+use trivet_base::types::{Action, NodeId, Rank, Reason, Request, RequestId, SetMember, ShardId, Transaction};
 use trivet_node::router::Context;
+use trivet_wire::admin::NewTable;
 
 use super::world::{now, pass};
 use super::{House, LOOK_EVERY, Machine, NO_END, TIMEOUT};
@@ -24,10 +25,21 @@ fn shop(nodes: u64, shards: u32) -> House {
     }
     house.settle(1);
 
-    house.create(1, "orders", shards);
-    house.create(1, "order_keys", 1);
+    create_member(&house, "orders", shards);
+    create_member(&house, "order_keys", 1);
     until("the tables share a carrier", || carriers(&house).len() == 1);
     house
+}
+
+/// Creates a table in the family of the shop's set.
+fn create_member(house: &House, name: &str, shards: u32) {
+    until("the table exists", || {
+        let created = house.ask(3, async |control| {
+            let member = Some(SetMember::of("shop").in_family());
+            control.create_table_with_locality(NewTable::hash(name, shards), None, Default::default(), member).await
+        });
+        created.err().is_none_or(|error| error.reason == Reason::TableExists)
+    });
 }
 
 fn set_sizes(house: &House, sizes: Sizes) {
@@ -84,7 +96,7 @@ fn order(house: &House, shared: Option<&str>) -> bool {
 #[test]
 #[ignore = "slice models"]
 fn transactions_inside_slots_spread_a_family_but_those_with_one_shared_key_do_not() {
-    let mut house = shop(6, 1);
+    let house = shop(6, 1);
     set_sizes(&house, Sizes { split_load: 10, ..Sizes::default() });
     for _ in 0..300 {
         assert!(order(&house, Some("tea")));
@@ -96,7 +108,7 @@ fn transactions_inside_slots_spread_a_family_but_those_with_one_shared_key_do_no
     until("each node leads a home", || order(&house, None) && leaders().len() == 6);
     assert_eq!(slices(&house, "orders").into_iter().map(|(_, nodes)| nodes).collect::<BTreeSet<_>>().len(), 2);
 
-    house.create(1, "product_stock", 0);
+    create_member(&house, "product_stock", 0);
     assert_eq!(slices(&house, "product_stock"), slices(&house, "orders"), "a new member begins in the slices");
 
     set_sizes(&house, Sizes { merge_after: Duration::from_secs(2), ..Sizes::default() });

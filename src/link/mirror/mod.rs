@@ -25,6 +25,7 @@ mod review;
 mod round;
 mod rows;
 mod schema;
+mod sets;
 mod status;
 mod store;
 mod tables;

@@ -22,7 +22,7 @@ fn take_batch(rest: &mut Vec<Renaming>) -> Vec<Renaming> {
         if batch.iter().any(|renaming| renaming.new_name == later.name) {
             let new_name = format!("mirror.renaming-{}", later.id.0);
             let name = std::mem::replace(&mut later.name, new_name.clone());
-            batch.push(Renaming { name, id: later.id, new_name, restart_history: false });
+            batch.push(Renaming { name, id: later.id, new_name, restart_history: false, set: None });
         }
     }
     batch
@@ -42,7 +42,7 @@ mod tests {
             let renaming = |id: u32| {
                 let name = id.to_string();
                 let new_name = ((id + shift) % 300).to_string();
-                Renaming { name, id: TableId(id), new_name, restart_history: false }
+                Renaming { name, id: TableId(id), new_name, restart_history: false, set: None }
             };
             let mut rest: Vec<_> = (0..300).map(renaming).collect();
             let mut names: BTreeMap<_, _> = rest.iter().map(|it| (it.name.clone(), it.id)).collect();

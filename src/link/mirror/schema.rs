@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use trivet_base::types::{
-    DeclaredLocalities, MirrorRow, MirroredTable, Result, TableDescriptor, Timestamp, is_reserved_name,
+    DeclaredLocalities, Level, MirrorRow, MirroredTable, Result, TableDescriptor, Timestamp, is_reserved_name,
 };
 use trivet_client::Client;
 
@@ -16,6 +16,8 @@ pub struct ClusterSchema {
     pub all: Vec<MirroredTable>,
     /// Their families and owners. `None` if the caller may not see them.
     pub localities: Option<DeclaredLocalities>,
+    /// The cluster's feature level.
+    pub level: Level,
     /// The cluster's time at the last refresh, in milliseconds since 1970.
     pub now_ms: u64,
     /// When the cluster was last recovered from a lost quorum, or zero.
@@ -35,6 +37,7 @@ impl ClusterSchema {
     pub async fn refresh(&mut self, client: &Client) -> Result<()> {
         let read = client.admin().mirror_schema(self.fingerprint).await?;
         self.row = read.row;
+        self.level = read.level;
         self.now_ms = read.now_ms;
         self.recovered_ms = read.recovered_ms;
         self.history_from = read.history_from;

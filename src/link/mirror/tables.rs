@@ -17,7 +17,7 @@ use super::pairing::{OUTGOING, incoming};
 use super::renames::rename;
 use super::rows::TableSnapshot;
 use super::schema::ClusterSchema;
-use super::{locality, views};
+use super::{locality, sets, views};
 
 /// Creates the local table for a source, with about the same shards.
 pub async fn create(
@@ -58,6 +58,7 @@ pub fn describe(theirs: &ClusterSchema, sources: &BTreeMap<TableId, TableId>) ->
         views: views.iter().map(|(name, view)| (name.clone(), view.definition.clone())).collect(),
         editions: editions.collect(),
         localities: theirs.localities.clone(),
+        sets: all.values().filter_map(|it| Some((it.name.clone(), it.set.clone()?))).collect(),
     }
 }
 
@@ -71,10 +72,16 @@ pub async fn align(client: &Client, link: LinkId, ours: &mut ClusterSchema, want
         // Rename a view that has the new name. A drop names no id, so a delayed one would hit the table.
         if let Some(id) = ours.named(&new_name).filter(|holder| holder.view.is_some()).map(|view| view.id) {
             let aside = format!("mirror.view-{}", id.0);
-            renamings.push(Renaming { name: new_name.clone(), id, new_name: aside, restart_history: false });
+            renamings.push(Renaming { name: new_name.clone(), id, new_name: aside, restart_history: false, set: None });
         }
         if new_name != table.name {
-            renamings.push(Renaming { name: table.name.clone(), id: table.id, new_name, restart_history: false });
+            renamings.push(Renaming {
+                name: table.name.clone(),
+                id: table.id,
+                new_name,
+                restart_history: false,
+                set: None,
+            });
         }
     }
 
@@ -88,6 +95,7 @@ pub async fn align(client: &Client, link: LinkId, ours: &mut ClusterSchema, want
             change.alter_table(settings, default_ttl_ms).await?;
         }
     }
+    sets::align(&change, ours, wanted).await?;
     locality::align(&change, ours, wanted).await
 }
 

@@ -105,7 +105,7 @@ pub async fn align(client: &Client, link: LinkId, schema: &CutSchema) -> Result<
             return true;
         };
         let TableDescriptor { name, id, .. } = spare.swap_remove(index);
-        renamings.push(Renaming { name, id, new_name: new_name.clone(), restart_history: false });
+        renamings.push(Renaming { name, id, new_name: new_name.clone(), restart_history: false, set: None });
         false
     });
 

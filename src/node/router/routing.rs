@@ -49,12 +49,14 @@ pub struct Context {
     pub rank: Rank,
     /// A read gets the stored rows, whatever the role of the cluster, and also during a link's first copy.
     pub beyond_cut: bool,
+    /// A write asks to change a protected table. The node that the client has contacted checks the right to do so.
+    pub overrides_protection: bool,
 }
 
 impl Context {
     /// The context of a call that no other node has forwarded.
     pub fn new(deadline: Instant, rank: Rank) -> Context {
-        Context { deadline, forwarded: false, table: None, rank, beyond_cut: false }
+        Context { deadline, forwarded: false, table: None, rank, beyond_cut: false, overrides_protection: false }
     }
 }
 

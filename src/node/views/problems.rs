@@ -42,6 +42,7 @@ mod tests {
                 default_ttl_ms: None,
                 state: TableState::Ready,
                 view: Some(ViewDescriptor { ready, ..ViewDescriptor::default() }),
+                set: None,
             };
             for_view(&view, Duration::from_secs(seconds), stopped).map(|problem| problem.code).unwrap_or_default()
         };

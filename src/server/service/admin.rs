@@ -155,8 +155,9 @@ impl table_server::Table for Table {
                 LocalityChange { beside: message.beside.clone(), owner: message.owner.clone(), is_copy: false };
 
             let dry_run = message.dry_run;
+            let set = message.set.clone().map(Into::into);
             let table = NewTable::decode(message, edge.limits())?;
-            let details = control.create_table_with_locality(table, ttl_ms, locality).await?;
+            let details = control.create_table_with_locality(table, ttl_ms, locality, set).await?;
             Ok(table_info(control, details, &visible, dry_run))
         })
         .await
@@ -205,6 +206,13 @@ impl table_server::Table for Table {
                 Ok(table_info(control, details, &visible, message.dry_run))
             })
             .await
+    }
+
+    async fn mark(&self, request: Request<v1::MarkSetsRequest>) -> Result<Response<v1::MarkSetsResponse>, Status> {
+        let (metadata, _, message) = request.into_parts();
+        let marks = message.marks.into_iter().map(|mark| (mark.name, mark.set.map(Into::into))).collect();
+        let mark = async |control: &Control| control.mark_sets(marks).await.map(|()| v1::MarkSetsResponse {});
+        self.edge.administer(&metadata, Effect::Change, mark).await
     }
 
     async fn describe(&self, request: Request<v1::DescribeTableRequest>) -> Result<Response<v1::TableInfo>, Status> {

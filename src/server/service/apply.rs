@@ -82,6 +82,7 @@ impl Apply {
             Change::AlterTable(it) => Table::new(edge).alter(call.map(|()| it)).await.map(drop),
             Change::DropTable(it) => table_server::Table::drop(&Table::new(edge), call.map(|()| it)).await.map(drop),
             Change::RenameTables(it) => Backup(edge).rename(call.map(|()| it)).await.map(drop),
+            Change::MarkSets(it) => Table::new(edge).mark(call.map(|()| it)).await.map(drop),
             Change::CreateView(it) => match edition {
                 None => View::new(edge).create(call.map(|()| it)).await.map(drop),
                 Some(edition) => {

@@ -304,7 +304,7 @@ impl kv_server::Kv for Kv {
         let importance = Importance::from_metadata(request.metadata()).map_err(|error| self.refused(&error))?;
         let mut changes = ChangeStream::open(self.edge.clone(), request).map_err(|error| self.refused(&error))?;
 
-        let sender = CallSender { user: importance.user.as_deref(), address };
+        let sender = CallSender { user: importance.user.as_deref(), address, is_service: false };
         changes.clear(sender, importance.rank(&self.edge, Class::Normal)).await.map_err(|error| to_status(&error))?;
         // If the first page fails, the whole call fails.
         let first = changes.next().await.map_err(|error| to_status(&error))?;

@@ -261,7 +261,7 @@ impl AdmittedCall {
     /// Fails if a rule refuses this caller. A call checks that before it prepares anything for a later request.
     pub async fn check_refusals(&self, table: &str, verb: Verb) -> Result<()> {
         let edge = &self.library.edge;
-        let sender = CallSender { user: self.importance.user.as_deref(), address: self.address };
+        let sender = CallSender { user: self.importance.user.as_deref(), address: self.address, is_service: false };
         let facts = Facts { table, verb, user: sender.user, class: self.rank.class(), address: sender.address };
 
         // A call that passes must not count for a limit here, because its requests do.

@@ -133,7 +133,7 @@ impl RowCall {
     }
 
     fn sender(&self) -> CallSender<'_> {
-        CallSender { user: self.user.as_deref(), address: self.address }
+        CallSender { user: self.user.as_deref(), address: self.address, is_service: false }
     }
 
     fn subject(&self, request: &Request) -> RowSubject<'_> {

@@ -18,13 +18,15 @@ use trivet_node::security::Permit;
 use super::attempts::TransactionAttempt;
 use super::edge::Edge;
 
-/// The caller of a call, as far as rules need it.
+/// The caller of a call, as far as rules and the protection of tables need it.
 #[derive(Clone, Copy, Debug)]
 pub struct CallSender<'a> {
     /// The end user, if the caller names one.
     pub user: Option<&'a str>,
     /// The address that the call comes from, if it is known.
     pub address: Option<IpAddr>,
+    /// Whether a service of this node makes the call. Only such a call writes protected tables.
+    pub is_service: bool,
 }
 
 /// How to execute a call.

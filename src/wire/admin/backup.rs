@@ -33,14 +33,14 @@ impl From<v1::LimitsResponse> for Limits {
 }
 
 impl From<Renaming> for v1::TableRenaming {
-    fn from(Renaming { name, id, new_name, restart_history }: Renaming) -> v1::TableRenaming {
-        v1::TableRenaming { name, id: id.0, new_name, restart_history }
+    fn from(Renaming { name, id, new_name, restart_history, set }: Renaming) -> v1::TableRenaming {
+        v1::TableRenaming { name, id: id.0, new_name, restart_history, set: set.map(Into::into) }
     }
 }
 
 impl From<v1::TableRenaming> for Renaming {
-    fn from(v1::TableRenaming { name, id, new_name, restart_history }: v1::TableRenaming) -> Renaming {
-        Renaming { name, id: TableId(id), new_name, restart_history }
+    fn from(v1::TableRenaming { name, id, new_name, restart_history, set }: v1::TableRenaming) -> Renaming {
+        Renaming { name, id: TableId(id), new_name, restart_history, set: set.map(Into::into) }
     }
 }
 

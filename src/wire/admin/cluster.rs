@@ -212,6 +212,7 @@ mod tests {
             default_ttl_ms: None,
             state: TableState::Ready,
             view: None,
+            set: None,
         };
         let node = NodeDetails {
             id: NodeId(1),

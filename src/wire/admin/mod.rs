@@ -18,6 +18,7 @@ mod mirror;
 mod monitoring;
 mod probes;
 mod rules;
+mod sets;
 mod settings;
 mod slow;
 mod splits;

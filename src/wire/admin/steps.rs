@@ -38,6 +38,7 @@ impl Step {
             Request::AlterTable(request) => encoded(request),
             Request::DropTable(request) => encoded(request),
             Request::RenameTables(request) => encoded(request),
+            Request::MarkSets(request) => encoded(request),
             Request::CreateView(request) => encoded(request),
             Request::ApplyRules(request) => encoded(request),
             Request::CreateLink(request) => encoded(request),

@@ -117,7 +117,7 @@ impl NewTable {
         })
     }
 
-    /// Encodes the request without a default time to live, a family or an owner. A caller sets those afterwards.
+    /// Encodes the request without a default time to live, a family, an owner or a set. A caller adds those.
     pub fn encode(self) -> v1::CreateTableRequest {
         let (partitioning, group_delimiter) = encode_partitioning(self.partitioning);
         v1::CreateTableRequest {
@@ -134,6 +134,7 @@ impl NewTable {
             read_replica_zone: self.read_replica_zone,
             beside: None,
             owner: None,
+            set: None,
         }
     }
 }

@@ -183,6 +183,7 @@ impl From<TableDetails> for v1::TableInfo {
             desired_replication: details.table.desired_replication,
             owner: None,
             family: Vec::new(),
+            set: details.table.set.map(Into::into),
         }
     }
 }
@@ -203,6 +204,7 @@ impl TryFrom<v1::TableInfo> for TableDetails {
             default_ttl_ms: info.default_ttl_ms,
             state: TableState::Ready,
             view: info.view.then(routing_view_descriptor),
+            set: info.set.map(Into::into),
         };
         Ok(TableDetails { table, shards: info.shards.into_iter().map(Into::into).collect() })
     }

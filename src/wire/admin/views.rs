@@ -469,6 +469,7 @@ mod tests {
             default_ttl_ms: None,
             state: TableState::Ready,
             view: Some(routing_view_descriptor()),
+            set: None,
         };
         ViewDetails {
             table: TableDetails { table, shards: vec![] },

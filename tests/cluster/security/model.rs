@@ -98,6 +98,8 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
     add(table, "Alter", with!(AlterTableRequest { name: "t2", beside: "x".to_owned() }), "schema t2, schema x");
     add(table, "Describe DescribeLocality", with!(DescribeTableRequest { name: "t" }), "see t");
     add(table, "List", vec![], "identity");
+    let marks = ["t2", "x"].map(|name| TableMark { name: name.into(), set: None });
+    add(table, "Mark", with!(MarkSetsRequest { marks: marks }), "schema t2, schema x");
 
     let views = "trivet.v1.View";
     add(views, "Create", with!(CreateViewRequest { definition: view("v2"), dry_run: true }), "schema v2, read h");
@@ -145,7 +147,8 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
     add(backup, "Limits Rename", vec![], "identity");
     for (old, new) in [("t2", "t3"), ("x", "t3"), ("t2", "x")] {
         let needs = format!("schema {old}, read {old}, write {old}, schema {new}, read {new}, write {new}");
-        let table = TableRenaming { name: old.into(), id: 999, new_name: new.into(), restart_history: false };
+        let table =
+            TableRenaming { name: old.into(), id: 999, new_name: new.into(), restart_history: false, set: None };
         add(backup, "Rename", with!(RenameTablesRequest { tables: [table] }), &needs);
     }
     add(backup, "ExportAccess", vec![], "hashes");

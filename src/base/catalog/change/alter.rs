@@ -5,12 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::links::{refuse_expiry, refuse_linked};
 use super::locality::{LocalityChange, change_locality};
 use super::migrations::drop_automatic_replacement;
+use super::sets::{pass_marks, refuse_protected, stated_marks};
 use super::tables::{READ_REPLICAS_MAX, REPLICATION_MAX, default_ttl, restart_history, unknown_table};
 use super::{Draft, Write};
 use crate::catalog::directory::{Directory, TableEntry};
 use crate::catalog::rows::RowKey;
 use crate::catalog::view_tables::rename_tables_of_view;
-use crate::types::{Error, Reason, Result, TableDescriptor, TableId, ViewDescriptor, check_table_name};
+use crate::types::{Error, Reason, Result, SetMember, TableDescriptor, TableId, ViewDescriptor, check_table_name};
 
 /// The settings of a table that change. `None` keeps a setting.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -42,14 +43,17 @@ pub struct Renaming {
     /// Whether reads as of earlier moments are refused from now on, because the table did not have its new name then.
     /// They are refused in any case if another table had that name.
     pub restart_history: bool,
+    /// The mark that the table gets with its new name. `None`: that of the table which gives up this name, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub set: Option<SetMember>,
 }
 
 /// Changes a table or view. Returns its new descriptor, and the write if anything changes. If a table gets another name,
 /// the definitions of the views that are derived from it change in the same write.
 ///
 /// Errors: `UNKNOWN_TABLE`; `TABLE_EXISTS` if the new name is taken; `INVALID_REQUEST`; `READ_ONLY_TABLE` for the system
-/// table; `TABLE_IN_USE` for a new name while the view is being replaced, or while links need the table, and for a
-/// time to live while a link feeds it.
+/// table, and for a new name or a time to live of a protected one; `TABLE_IN_USE` for a new name while the view is being
+/// replaced, or while links need the table, and for a time to live while a link feeds it.
 pub fn alter_table(
     directory: &Directory,
     name: &str,
@@ -104,11 +108,14 @@ pub fn alter_table_with_locality(
     if request.default_ttl_ms.is_some() {
         table.default_ttl_ms = default_ttl(request.default_ttl_ms, table.view.is_some())?;
         refuse_expiry(directory, &table)?;
+        if table.default_ttl_ms.is_some() {
+            refuse_protected(directory, &table, "have a default time to live")?;
+        }
     }
 
     let mut draft = Draft::new(directory);
     if let Some(new) = request.name.as_deref().filter(|new| *new != name) {
-        table = rename(&mut draft, vec![(table, new)])?.remove(0);
+        table = rename(&mut draft, vec![(table, new)], &BTreeMap::new())?.remove(0);
     }
     change_locality(&mut draft, &table, table.id, locality)?;
 
@@ -135,7 +142,7 @@ pub fn rename_tables(directory: &Directory, renamings: &[Renaming]) -> Result<Op
     }
 
     let mut draft = Draft::new(directory);
-    for table in rename(&mut draft, tables)? {
+    for table in rename(&mut draft, tables, &stated_marks(renamings))? {
         draft.put(&RowKey::Table(table.id), &table);
     }
     for renaming in renamings.iter().filter(|it| it.restart_history && it.name != it.new_name) {
@@ -155,8 +162,12 @@ fn alterable(directory: &Directory, name: &str) -> Result<TableDescriptor> {
 }
 
 /// Gives each table its new name. Writes the rows of the names, and those of other views whose definitions change.
-/// Returns the new descriptors of the tables, which the caller writes.
-fn rename(draft: &mut Draft<'_>, tables: Vec<(TableDescriptor, &str)>) -> Result<Vec<TableDescriptor>> {
+/// Returns the new descriptors of the tables, which the caller writes. `marks` has the stated marks of new names.
+fn rename(
+    draft: &mut Draft<'_>,
+    tables: Vec<(TableDescriptor, &str)>,
+    marks: &BTreeMap<&str, &SetMember>,
+) -> Result<Vec<TableDescriptor>> {
     let directory = draft.directory;
     let names: BTreeMap<String, &str> = tables.iter().map(|(table, new)| (table.name.clone(), *new)).collect();
     let new_names: BTreeSet<&str> = names.values().copied().collect();
@@ -196,7 +207,10 @@ fn rename(draft: &mut Draft<'_>, tables: Vec<(TableDescriptor, &str)>) -> Result
     for (table, new) in &tables {
         draft.put(&RowKey::TableName((*new).to_owned()), &table.id);
     }
-    tables.into_iter().map(|(table, _)| with_names(table, &names)).collect()
+
+    let mut renamed = tables.into_iter().map(|(table, _)| with_names(table, &names)).collect::<Result<Vec<_>>>()?;
+    pass_marks(draft, &mut renamed, marks)?;
+    Ok(renamed)
 }
 
 /// Replaces the old names in a descriptor by the new ones: its own, and for a view those of its tables.

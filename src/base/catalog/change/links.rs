@@ -62,6 +62,7 @@ fn unsuitable(table: &TableDescriptor, link: &Link) -> Option<&'static str> {
         true if table.name.starts_with(QUEUE_TABLE_PREFIX) => {
             "holds a queue, which its workers must change: feed another table"
         }
+        true if table.is_protected() => "belongs to a service, which alone writes it: feed another table",
         true if table.default_ttl_ms.is_some() => {
             "has a default time to live, but only the source may delete the rows of a link: run `trivet table \
              alter` with `--ttl never`"

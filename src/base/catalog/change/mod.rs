@@ -30,6 +30,7 @@ mod plans;
 mod recovery;
 mod replicas;
 mod rules;
+mod sets;
 mod settings;
 mod splits;
 mod tables;
@@ -66,6 +67,7 @@ pub use plans::{PLAN_LASTS_MS, PLAN_STEPS_MAX, PlanChange, PlanOutcome, change_p
 pub use recovery::{adopt_survivor, note_recovery};
 pub use replicas::{REPLACEMENTS_MAX, add_system_replica, move_replica, replace_stale_replicas};
 pub use rules::{RULES_MAX, set_rules};
+pub use sets::mark_sets;
 pub use settings::set_settings;
 pub use splits::{begin_split, finish_split};
 pub use tables::{

@@ -84,6 +84,7 @@ pub fn bootstrap_cluster(cluster: ClusterId, created_ms: u64, founders: &[NodeRo
         default_ttl_ms: None,
         state: TableState::Ready,
         view: None,
+        set: None,
     };
     draft.put(&RowKey::Table(table.id), &table);
     draft.put(&RowKey::TableName(table.name.clone()), &table.id);

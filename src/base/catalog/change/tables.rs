@@ -7,13 +7,14 @@ use bytes::Bytes;
 use super::links::refuse_linked;
 use super::locality::{LocalityChange, change_locality};
 use super::migrations::drop_automatic_replacement;
+use super::sets::{complete_lists, mark, refuse_protected, refuse_reserved};
 use super::{Draft, Write};
 use crate::catalog::directory::{Directory, TableEntry};
 use crate::catalog::rows::{Counter, HistoryRow, RowKey, encode_row};
 use crate::keyspace::Layout;
 use crate::types::{
     Action, Error, NodeId, Operation, Partitioning, Reason, ReplicaDescriptor, ReplicaId, ReplicaRole, Result,
-    ShardDescriptor, ShardId, Slot, TableDescriptor, TableId, TableState, ViewDescriptor, check_table_name,
+    SetMember, ShardDescriptor, ShardId, Slot, TableDescriptor, TableId, TableState, ViewDescriptor, check_table_name,
 };
 
 /// Maximum number of shards of a new table.
@@ -61,6 +62,8 @@ pub struct NewTable {
     pub view: Option<ViewDescriptor>,
     /// Whether the new table takes the place of the one with the same name, which is dropped in the same write.
     pub empties: bool,
+    /// The set that the table joins. Without one, it inherits the mark of the table that it empties.
+    pub set: Option<SetMember>,
 }
 
 /// A new table, as it will be once its write has taken effect.
@@ -117,6 +120,10 @@ pub fn create_table_cut_at(
     if former.is_none() && directory.name_is_taken(&request.name) {
         return Err(name_taken(directory, request));
     }
+    match former {
+        Some(former) => refuse_protected(directory, former, "be emptied")?,
+        None => refuse_reserved(directory, &request.name)?,
+    }
 
     check_settings(request)?;
 
@@ -125,7 +132,7 @@ pub fn create_table_cut_at(
         rely_on_sources(&mut draft, view)?;
     }
 
-    let table = TableDescriptor {
+    let mut table = TableDescriptor {
         id: allocate_table_id(&mut draft)?,
         name: request.name.clone(),
         partitioning: request.partitioning.clone(),
@@ -137,7 +144,10 @@ pub fn create_table_cut_at(
         default_ttl_ms: default_ttl(request.default_ttl_ms, request.view.is_some())?,
         state: TableState::Ready,
         view: request.view.clone(),
+        set: None,
     };
+    mark(directory, &mut table, request.set.clone().or_else(|| former?.set.clone()))?;
+    complete_lists(&mut draft, std::slice::from_mut(&mut table))?;
     change_locality(&mut draft, &table, former.map_or(table.id, |former| former.id), locality)?;
 
     let layout = Layout::of(&table);
@@ -269,8 +279,8 @@ pub fn view_named<'a>(directory: &'a Directory, name: &str) -> Result<&'a Arc<Ta
     }
 }
 
-/// Replaces a view by the one that was built to replace it. The new view becomes ready and gets the former view's name,
-/// and the former view is dropped. If the former view was dropped in the meantime, the new one gets the name only if no
+/// Replaces a view by the one that was built to replace it. The new view becomes ready and gets the former view's name and
+/// mark, and the former view is dropped. If the former view was dropped in the meantime, the new one gets the name only if no
 /// other table has it; otherwise it keeps its own name. Returns the new view's name.
 pub fn replace_former_view(directory: &Directory, next: TableId) -> Result<(String, Write)> {
     let descriptor = directory.descriptor(next).filter(|row| row.state == TableState::Ready).cloned();
@@ -297,6 +307,7 @@ pub(super) fn take_place(directory: &Directory, mut descriptor: TableDescriptor)
         if let Some(former) = former.and_then(|former| directory.descriptor(former)).filter(|_| holder.is_some()) {
             let dropping = TableDescriptor { state: TableState::Dropping, ..former.clone() };
             draft.put(&RowKey::Table(dropping.id), &dropping);
+            descriptor.set = dropping.set;
         }
         draft.delete(&RowKey::TableName(descriptor.name.clone()));
         draft.put(&RowKey::TableName(final_name.clone()), &next);

@@ -6,6 +6,7 @@ mod links;
 mod locality;
 mod mirror;
 mod plans;
+mod sets;
 mod votes;
 mod zones;
 
@@ -99,6 +100,7 @@ fn table(name: &str, shards: u32, replication: u32) -> NewTable {
         default_ttl_ms: None,
         view: None,
         empties: false,
+        set: None,
     }
 }
 
@@ -721,6 +723,7 @@ fn tables_exchange_their_names_in_one_write_and_views_keep_their_sources() {
             id,
             new_name: new.into(),
             restart_history: false,
+            set: None,
         });
         rename_tables(&model.directory(), &tables.collect::<Vec<_>>())
     };

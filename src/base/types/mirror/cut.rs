@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::types::{DeclaredLocalities, Edition, SeenRequests, TableId, Timestamp};
+use crate::types::{DeclaredLocalities, Edition, SeenRequests, SetMember, TableId, Timestamp};
 
 /// This cluster's tables at `local` equal the peer's tables at `source`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -47,6 +47,9 @@ pub struct CutSchema {
     /// The families and owners. `None` if the primary or the runner cannot have any; the local ones then stay.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub localities: Option<DeclaredLocalities>,
+    /// The mark of each table and view that belongs to a set.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub sets: BTreeMap<String, SetMember>,
 }
 
 impl MirrorCut {

@@ -409,6 +409,7 @@ fn descriptor(name: &str, number: usize) -> TableDescriptor {
         default_ttl_ms: None,
         state: TableState::Ready,
         view: None,
+        set: None,
     }
 }
 

@@ -73,6 +73,7 @@ fn table() -> TableDescriptor {
         default_ttl_ms: None,
         state: TableState::Ready,
         view: None,
+        set: None,
     }
 }
 

@@ -27,7 +27,6 @@ use trivet_base::runtime::{Instant, sleep};
 use trivet_base::types::{
     ChangedRows, Edition, Error, Level, Migration, MigrationObstacle, Reason, Result, TableDescriptor, ViewDescriptor,
 };
-use trivet_client::orders::schema;
 use trivet_node::Node;
 use trivet_node::views::on_view_thread;
 use trivet_projection::Definition;
@@ -95,7 +94,7 @@ fn due(directory: &Directory, target: Edition) -> Vec<&Arc<TableEntry>> {
     let mut due: Vec<_> = (directory.tables())
         .filter(|entry| entry.descriptor.view.as_ref().is_some_and(|view| is_due(&entry.descriptor, view)))
         .collect();
-    due.sort_by_key(|entry| (!entry.descriptor.is_retired(), !schema::is_view(&entry.descriptor.name)));
+    due.sort_by_key(|entry| (!entry.descriptor.is_retired(), entry.descriptor.set.is_none()));
     due
 }
 
@@ -139,11 +138,7 @@ async fn begin(writer: &CatalogWriter, started: Instant, entry: &TableEntry, edi
     let edition = edition.max(view.edition);
 
     let stored = view.definition.clone();
-    let compiled = on_view_thread(move || {
-        // The limits on a definition may leave no space for the additions.
-        let completed = schema::completed_view(&stored).and_then(|it| Definition::parse_without_expressions(&it).ok());
-        prepare(completed.map_or_else(|| Definition::parse_without_expressions(&stored), Ok)?, edition)
-    });
+    let compiled = on_view_thread(move || prepare(Definition::parse_without_expressions(&stored)?, edition));
     let definition = match compiled.await {
         Err(Error { reason: Reason::InvalidRequest, message, .. }) => {
             return stop(writer, table, edition, MigrationObstacle::Invalid(message)).await;
@@ -169,7 +164,7 @@ async fn begin(writer: &CatalogWriter, started: Instant, entry: &TableEntry, edi
     };
     tracing::info!(
         view = table.name,
-        "rebuilding a view, because the feature level or the owner of its table has changed"
+        "rebuilding a view, because the feature level, its set or the owner of its table has changed"
     );
     Ok(())
 }

@@ -114,6 +114,12 @@ pub const METHODS: &[MethodRecord] = &[
     )
     .with_step_effects(effects::alter_table),
     method!(
+        "/trivet.v1.Table/Mark",
+        Change,
+        by!(v1::MarkSetsRequest, rights::mark_sets),
+        step!(v1::MarkSetsRequest, |request, _| Ok(steps::mark_sets(request)))
+    ),
+    method!(
         "/trivet.v1.Table/Describe",
         Read,
         by!(v1::DescribeTableRequest, |scope, request| scope.sees(&request.name)),

@@ -81,8 +81,12 @@ pub(super) fn is_harmless(directory: &Directory, request: &v1::ChangeMirrorReque
 
 /// Checks a step that names the mirror row, besides the rights for its request.
 pub(super) fn check_step(caller: &Principal<'_>, step: &v1::Step) -> Result<()> {
-    use Request::{AlterTable, CreateTable, CreateView, DropTable, RenameTables};
-    if !matches!(step.request, Some(CreateTable(_) | AlterTable(_) | RenameTables(_) | DropTable(_) | CreateView(_))) {
+    use Request::{AlterTable, CreateTable, CreateView, DropTable, MarkSets, RenameTables};
+    let is_copied = matches!(
+        step.request,
+        Some(CreateTable(_) | AlterTable(_) | RenameTables(_) | MarkSets(_) | DropTable(_) | CreateView(_))
+    );
+    if !is_copied {
         return Err(Error::invalid("a mirror copies only tables and views: leave out `mirror`"));
     }
     if caller.runs_mirror() { Ok(()) } else { caller.require(Need::Cluster(Right::Cluster)) }

@@ -1,5 +1,6 @@
 //! The checks of rights that depend on the message of a call. `methods` assigns them to the methods.
 
+use std::collections::BTreeSet;
 use std::fmt::Debug;
 
 use trivet_base::access::Right::{self, Cluster, Read, Schema, Users, Write};
@@ -119,7 +120,22 @@ fn joins(scope: &RightsScope<'_>, beside: &str) -> Checked {
     if beside.is_empty() { Ok(None) } else { scope.defines(beside, &()) }
 }
 
+/// A new member is placed, restored and rolled back with its set, so the caller must be able to alter the set's tables.
+fn joins_sets<'m>(scope: &RightsScope<'_>, members: impl IntoIterator<Item = &'m v1::SetMember>) -> Checked {
+    let sets: BTreeSet<&str> = members.into_iter().map(|member| member.set.as_str()).collect();
+    let tables = scope.directory.tables().map(|entry| &entry.descriptor).filter(|table| table.view.is_none());
+    let mut present = tables.filter(|table| table.set.as_ref().is_some_and(|it| sets.contains(it.set.as_str())));
+    present.try_fold(None, |_, table| scope.defines(&table.name, &()))
+}
+
+pub(super) fn mark_sets(scope: &RightsScope<'_>, request: v1::MarkSetsRequest) -> Checked {
+    request.marks.iter().try_fold(None, |_, mark| scope.defines(&mark.name, &()))?;
+    joins_sets(scope, request.marks.iter().filter_map(|mark| mark.set.as_ref()))?;
+    Ok(Some(format!("{request:?}")))
+}
+
 pub(super) fn create_table(scope: &RightsScope<'_>, request: v1::CreateTableRequest) -> Checked {
+    joins_sets(scope, &request.set)?;
     joins(scope, request.beside())?;
     scope.defines(&request.name, &request)
 }
@@ -140,6 +156,7 @@ pub(super) fn rename_tables(scope: &RightsScope<'_>, request: v1::RenameTablesRe
     for v1::TableRenaming { name, new_name, .. } in request.tables.iter().cloned() {
         alter_table(scope, v1::AlterTableRequest { name, new_name: Some(new_name), ..Default::default() })?;
     }
+    joins_sets(scope, request.tables.iter().filter_map(|table| table.set.as_ref()))?;
     Ok(Some(format!("{request:?}")))
 }
 

@@ -147,6 +147,11 @@ pub(super) fn rename_tables(request: &mut v1::RenameTablesRequest) -> Option<Ste
     (!names.is_empty()).then(|| StepSummary::of_tables("rename tables".into(), &names, true))
 }
 
+pub(super) fn mark_sets(request: &v1::MarkSetsRequest) -> Option<StepSummary> {
+    let names: Vec<&str> = request.marks.iter().map(|mark| mark.name.as_str()).collect();
+    (!names.is_empty()).then(|| StepSummary::of_tables("mark the members of sets".into(), &names, true).tied_to(&names))
+}
+
 pub(super) fn create_view(request: &v1::CreateViewRequest) -> Result<Option<StepSummary>> {
     let definition = Definition::parse_without_expressions(&request.definition)?;
     let name = &definition.name;

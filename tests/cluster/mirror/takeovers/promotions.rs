@@ -47,7 +47,13 @@ async fn rename(mirror: &Region, link: LinkId, names: [(&str, &str); 2]) {
     let (admin, mut renamings) = (mirror.client.admin(), Vec::new());
     for (name, new_name) in names {
         let id = admin.table(name).await.expect("described").table.id;
-        renamings.push(Renaming { name: name.into(), id, new_name: new_name.into(), restart_history: false });
+        renamings.push(Renaming {
+            name: name.into(),
+            id,
+            new_name: new_name.into(),
+            restart_history: false,
+            set: None,
+        });
     }
     admin.mirrored(link).rename_tables(renamings).await.expect("renamed");
 }

@@ -124,7 +124,7 @@ fn build(directory: &Directory, kind: usize, one: usize, other: usize) -> Option
     let of_link = LINKS[one % 3];
     let renaming = |name: &str, new: &str| {
         let id = directory.table_by_name(name)?.descriptor.id;
-        Some(Renaming { name: name.into(), id, new_name: new.into(), restart_history: true })
+        Some(Renaming { name: name.into(), id, new_name: new.into(), restart_history: true, set: None })
     };
     let (tables, built) = match kind {
         0..3 => return new_link(directory, of_link, &link(name, PATHS[other % 4])).ok()?,
