@@ -34,6 +34,7 @@
 //! | `hold` | asks the cluster to keep the history that a backup needs |
 //! | `check` | checks the files on which a new backup relies |
 //! | `origin` | the version and the time of a backup, also on a mirror |
+//! | `sets` | adds the other members of a set to a selection |
 //! | `habits` | the selection, the keys and the hold that a place remembers |
 //! | `take` | decides what a backup contains |
 //! | `copy` | copies the rows and changes |
@@ -68,6 +69,7 @@ mod progress;
 mod restore;
 mod rows;
 mod seal;
+mod sets;
 mod take;
 #[cfg(test)]
 mod tests;

@@ -10,7 +10,7 @@ use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use trivet_base::keyspace::Layout;
 use trivet_base::text;
-use trivet_base::types::{DeclaredLocality, Edition, Partitioning, Timestamp};
+use trivet_base::types::{DeclaredLocality, Edition, Partitioning, SetMember, Timestamp};
 use trivet_wire::admin::{TableDetails, ViewDetails};
 
 use crate::error::{BackupError, Cause, Result};
@@ -123,6 +123,9 @@ pub struct TableSettings {
     /// The family and the owner. The family also names tables that the backup lacks.
     #[serde(default, skip_serializing_if = "DeclaredLocality::is_empty")]
     pub locality: DeclaredLocality,
+    /// The set that the table belongs to.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub set: Option<SetMember>,
 }
 
 /// A file of a backup.
@@ -155,6 +158,9 @@ pub struct ViewEntry {
     /// The edition of the view, if the cluster has reported it. A restore notes that an older one may have had other rows.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition: Option<Edition>,
+    /// The set that the view belongs to.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub set: Option<SetMember>,
 }
 
 impl TableSettings {
@@ -176,6 +182,7 @@ impl TableSettings {
             history_ms: details.table.history_ms,
             default_ttl_ms: details.table.default_ttl_ms,
             locality,
+            set: details.table.set.clone(),
         }
     }
 }
@@ -186,7 +193,14 @@ impl ViewEntry {
         let definition = serde_json::from_str(&view.definition).map_err(BackupError::internal)?;
         let table = view.table.table;
         let replication = table.desired_replication.unwrap_or(table.replication);
-        Ok(ViewEntry { name: table.name, definition, replication, history_ms: table.history_ms, edition: None })
+        Ok(ViewEntry {
+            name: table.name,
+            definition,
+            replication,
+            history_ms: table.history_ms,
+            edition: None,
+            set: table.set,
+        })
     }
 }
 

@@ -27,7 +27,7 @@ use crate::origin::{BackupMoment, BackupOrigin};
 use crate::place::Place;
 use crate::progress::{BackupPart, BackupProgress, BackupScope, SavedProgress};
 use crate::time;
-use crate::{extras, habits, keep, outage};
+use crate::{extras, habits, keep, outage, sets};
 
 /// How often one command begins or continues a backup, if tables are replaced while it runs.
 const ATTEMPTS_MAX: u32 = 4;
@@ -41,7 +41,7 @@ const CONTINUED_AGE_MS_MAX: u64 = 15 * 60_000;
 /// The options of a backup. By default, it contains the whole cluster, and is not encrypted.
 #[derive(Clone, Debug, Default)]
 pub struct BackupOptions {
-    /// The names of the tables and views; none for all.
+    /// The names of the tables and views; none for all. A table of a set stands for all members of that set.
     pub tables: Vec<String>,
     /// Whether to take all rows, even of tables that are in an earlier backup.
     pub full: bool,
@@ -125,6 +125,8 @@ struct BackupSelection {
     replacements: Vec<String>,
     /// The views that read tables outside the backup, each with these tables.
     lacking: Vec<(String, BTreeSet<String>)>,
+    /// The tables and views that the options do not name, by the set that brings them.
+    added: BTreeMap<String, Vec<String>>,
     /// The names of all tables of the cluster.
     existing: Vec<String>,
 }
@@ -149,6 +151,13 @@ impl BackupCommand<'_> {
         habits::check_selection(&backups, self.place, self.options, &cluster, &self.client.admin().tables().await?)?;
         let hold = self.options.hold.or_else(|| habits::hold(&backups));
 
+        for (set, names) in &selection.added {
+            self.meter.note(&format!("the backup takes the set {set} whole, so it also has {}", names.join(", ")));
+        }
+        for (name, set) in sets::missing_tables(&selection.tables) {
+            self.meter
+                .note(&format!("the backup lacks {name} of the set {set}: it was dropped, or you may not see it"));
+        }
         for name in &selection.replacements {
             self.meter.note(&format!("{name} is left out, because it has not replaced its view yet"));
         }
@@ -217,9 +226,10 @@ impl BackupCommand<'_> {
     /// The tables and views that the options name, or all.
     async fn select(&self) -> Result<BackupSelection> {
         let admin = self.client.admin();
-        let names = &self.options.tables;
-        let is_selected = |name: &String| (names.is_empty() && !is_staging(name)) || names.contains(name);
         let mut all = admin.tables().await?;
+        let added = sets::other_members(&self.options.tables, &all);
+        let names: Vec<String> = self.options.tables.iter().chain(added.values().flatten()).cloned().collect();
+        let is_selected = |name: &String| (names.is_empty() && !is_staging(name)) || names.contains(name);
         // The positions of links are useless without the links, and their short history would limit `restore --as-of`.
         all.retain(|details| details.table.name != LINKS_TABLE || !names.is_empty());
 
@@ -271,7 +281,7 @@ impl BackupCommand<'_> {
 
         let is_stored = |details: &TableDetails| details.table.view.is_none() && details.table.id != TableId::SYSTEM;
         let tables = all.into_iter().filter(|details| is_stored(details) && is_selected(&details.table.name)).collect();
-        Ok(BackupSelection { tables, views, replacements, lacking, existing })
+        Ok(BackupSelection { tables, views, replacements, lacking, added, existing })
     }
 
     fn scope(&self, full: bool) -> BackupScope {

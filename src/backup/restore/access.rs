@@ -87,7 +87,7 @@ fn steps_of(plan: &RestorePlan<'_>) -> Result<Vec<ProposedStep>> {
     let mut steps = Vec::new();
     for table in &plan.tables {
         if table.names.begun.is_none() {
-            steps.push(step(Request::CreateTable(table.creation().encode())));
+            steps.push(step(Request::CreateTable(table.creation())));
         }
         steps.extend(table.family_change().map(Request::AlterTable).map(step));
         if let Some(ttl) = table.pending_ttl() {
@@ -110,6 +110,12 @@ fn steps_of(plan: &RestorePlan<'_>) -> Result<Vec<ProposedStep>> {
         }
     }));
     steps.extend(plan.extras.settings_change().map(|change| step(Request::ChangeSettings(change.into()))));
+
+    let marks = plan.marks_in_place().into_iter().map(|(name, member)| (name.to_owned(), Some(member)));
+    let marks = v1::MarkSetsRequest::from_iter(marks);
+    if !marks.marks.is_empty() {
+        steps.push(step(Request::MarkSets(marks)));
+    }
 
     // A plan ignores the ids of staging tables.
     let renamings = plan.renamings(|names| names.begun.unwrap_or(TableId(0)));

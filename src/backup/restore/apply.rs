@@ -116,7 +116,7 @@ impl Restore<'_> {
             let Names { name, staging, begun, .. } = &table.names;
             if begun.is_none() {
                 self.meter.set(format!("creating {name}"));
-                let created = admin.create_table(table.creation()).await;
+                let created = admin.create_table_from(&table.creation()).await;
                 ids.insert(staging, created.map_err(|error| BackupError::from(error).about(name))?.table.id);
             }
             // An empty table moves to its family at no cost.
@@ -155,13 +155,18 @@ impl Restore<'_> {
     pub(super) async fn publish(&self, plan: &RestorePlan<'_>, ids: &StagingIds<'_>) -> Result<()> {
         assert!(plan.names().all(|names| ids.contains_key(names.staging.as_str())), "all tables and views exist");
 
+        let admin = self.client.admin();
+        let marks = plan.marks_in_place();
+        if !marks.is_empty() {
+            admin.mark_sets(&marks).await?;
+        }
+
         let renamings = plan.renamings(|names| ids[names.staging.as_str()]);
         if renamings.is_empty() {
             return Ok(());
         }
 
         self.meter.set("renaming the restored tables".to_owned());
-        let admin = self.client.admin();
         match admin.rename_tables(&renamings).await {
             // One change of the catalog cannot hold so many tables.
             Err(error) if error.reason == Reason::InvalidRequest => {
@@ -170,9 +175,17 @@ impl Restore<'_> {
             renamed => return Ok(renamed?),
         }
 
+        let is_member = |name: &String| plan.names().any(|names| names.set.is_some() && names.name == *name);
+        let (of_sets, others): (Vec<_>, Vec<_>) =
+            renamings.into_iter().partition(|renaming| is_member(&renaming.name) || is_member(&renaming.new_name));
+
         // Views come first. So after an interruption, no view in use follows a table that has lost its name.
-        for Renaming { name: table, new_name, .. } in renamings {
+        for Renaming { name: table, new_name, .. } in others {
             admin.alter_table(TableChange { table, new_name: Some(new_name), ..TableChange::default() }).await?;
+        }
+        // The tables of a set change their names only together.
+        if !of_sets.is_empty() {
+            admin.rename_tables(&of_sets).await?;
         }
         Ok(())
     }

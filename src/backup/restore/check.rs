@@ -76,15 +76,19 @@ impl Restore<'_> {
         let replaces = plan.names().any(|names| names.former.is_some());
         let mut refusal = None;
         for names in Vec::from_iter(plan.names()) {
-            if let Some(former) = names.aside() {
-                self.check_rename(&former.name, &former.new_name)
-                    .await
-                    .map_err(|error| BackupError::from(error).about("--replace"))?;
+            // A protected table cannot be renamed alone, but the catalog checks that last.
+            let needs_its_set = |error: &Error| error.reason == Reason::ReadOnlyTable && names.is_protected();
+            if let Some(former) = names.aside()
+                && let Err(error) = self.check_rename(&former.name, &former.new_name).await
+                && !needs_its_set(&error)
+            {
+                return Err(BackupError::from(error).about("--replace"));
             }
 
             let Err(error) = self.check_rename(&names.staging, &names.name).await else { continue };
             match error.reason {
                 Reason::UnknownTable | Reason::TableExists => {}
+                _ if needs_its_set(&error) => {}
                 // The caller's rights do not cover the staging name, or the cluster's release cannot rename tables.
                 Reason::PermissionDenied | Reason::InvalidRequest if !replaces => refusal = Some(error),
                 _ => return Err(BackupError::from(error).about(&names.name)),

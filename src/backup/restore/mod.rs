@@ -9,6 +9,7 @@
 //! | `state` | which tables and views existed at a moment, and which backups contain them |
 //! | `between` | refuses a moment whose rows are not known, and notes what else has changed between two backups |
 //! | `plan` | selects from them, and chooses names |
+//! | `sets` | restores each set whole, with its marks |
 //! | `fingerprint` | the settings of a table as a part of its staging name |
 //! | `check` | checks a plan against the files and the cluster |
 //! | `locality` | restores families and owners |
@@ -33,6 +34,7 @@ mod locality;
 mod plan;
 mod rows;
 mod rules;
+mod sets;
 mod state;
 #[cfg(test)]
 mod tests;

@@ -7,15 +7,18 @@ use sha2::{Digest, Sha256};
 use trivet_base::catalog::tables_of_view;
 use trivet_base::text;
 use trivet_base::types::{
-    DeclaredLocality, Edition, Partitioning, SHARDS_MAX, TABLE_NAME_BYTES_MAX, TableDescriptor, TableId, Timestamp,
+    DeclaredLocality, Edition, Level, Partitioning, SHARDS_MAX, SetMember, TABLE_NAME_BYTES_MAX, TableDescriptor,
+    TableId, Timestamp,
 };
 use trivet_client::leftovers::{REPLACED, STAGING, is_leftover, is_staging};
 use trivet_client::orders::schema::completed_view;
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
 use trivet_wire::admin::{NewTable, NewView, Renaming, TableChange, ViewDetails};
+use trivet_wire::proto::v1::CreateTableRequest;
 
 use super::extras::PlannedExtras;
 use super::fingerprint::settings_text;
+use super::sets::KnownSets;
 use super::state::{StateAtMoment, is_replacement, time_of, with_sources};
 use super::{Restore, RestoreRequest, between};
 use crate::error::{BackupError, Cause, Result};
@@ -39,7 +42,7 @@ const DIGEST_BYTES: usize = 5;
 const VOTERS_DEFAULT: u32 = 3;
 
 /// The tables and views of the cluster, by name.
-type ExistingTables = BTreeMap<String, TableDescriptor>;
+pub(super) type ExistingTables = BTreeMap<String, TableDescriptor>;
 
 /// What a restore creates.
 #[derive(Default)]
@@ -77,6 +80,8 @@ pub struct Names {
     pub begun: Option<TableId>,
     /// The table or view that has the name now.
     pub former: Option<TableId>,
+    /// The mark that it gets with its name, if the restore has its set.
+    pub(super) set: Option<SetMember>,
     /// The free name that `former` gets.
     aside: String,
 }
@@ -124,7 +129,12 @@ impl Names {
         // A table that was restored from another cluster can have the name with this id already.
         let mut asides = (u64::from(former.map_or(0, |id| id.0))..).map(|n| suffixed(name, &format!("{REPLACED}{n}")));
         let aside = asides.find(|aside| !existing.contains_key(aside)).expect("few names are taken");
-        Names { original: original.to_owned(), name: name.to_owned(), begun, former, aside, staging }
+        Names { original: original.to_owned(), name: name.to_owned(), begun, former, set: None, aside, staging }
+    }
+
+    /// Whether only its service may write the table after the restore.
+    pub(super) fn is_protected(&self) -> bool {
+        self.set.as_ref().is_some_and(|member| member.protected)
     }
 
     /// The renaming that frees the name. `None` if no table or view has it.
@@ -140,9 +150,10 @@ impl Names {
 }
 
 impl PlannedTable<'_> {
-    /// The request that creates the staging table.
-    pub(super) fn creation(&self) -> NewTable {
-        NewTable { name: self.names.staging.clone(), ..self.settings.clone() }
+    /// The request that creates the staging table. That is placed with its set, but has no protection yet.
+    pub(super) fn creation(&self) -> CreateTableRequest {
+        let set = self.names.set.clone().map(|member| member.unprotected().into());
+        CreateTableRequest { name: self.names.staging.clone(), set, ..self.settings.clone().encode() }
     }
 
     /// The default time to live that the staging table still lacks. An approval covers only one such change.
@@ -184,7 +195,10 @@ impl<'a> RestorePlan<'a> {
             plan.notes.push(format!("the newer folder {name} is not used: it is unfinished, or its manifest was lost"));
         }
 
+        let sets = KnownSets::of(state, &existing);
+        let request = &sets.complete(request, &mut plan.notes);
         plan.add_tables(backups, state, request, &existing)?;
+        sets.check_whole(&mut plan, request)?;
         between::check_new_tables(job, state, request).await?;
         if let Some(moment) = request.as_of {
             plan.notes.extend(between::check_unrecorded_role(job, backups, state, moment).await?);
@@ -200,6 +214,9 @@ impl<'a> RestorePlan<'a> {
             plan.add_view(view, &name, &existing);
         }
 
+        if job.client.level() >= Level::TABLE_SETS {
+            sets.mark(&mut plan);
+        }
         plan.note_left_out(state, request, &existing);
         Ok(plan)
     }
@@ -219,10 +236,16 @@ impl<'a> RestorePlan<'a> {
                 name: names.staging.clone(),
                 new_name: names.name.clone(),
                 restart_history: true,
-                set: None,
+                set: names.set.clone(),
             });
         }
         renamings
+    }
+
+    /// The marks of the tables and views that are filled under their own names, so that no renaming brings them.
+    pub(super) fn marks_in_place(&self) -> Vec<(&str, SetMember)> {
+        let in_place = self.names().filter(|names| names.staging == names.name);
+        in_place.filter_map(|names| Some((names.name.as_str(), names.set.clone()?))).collect()
     }
 
     /// Number of rows of all tables.

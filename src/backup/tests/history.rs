@@ -26,6 +26,7 @@ fn table(name: &str, id: u32, continues: Option<&Backup>, has_rows: bool) -> Tab
         history_ms: 0,
         default_ttl_ms: None,
         locality: Default::default(),
+        set: None,
     };
     let files = Vec::from_iter(has_rows.then(|| encode_file("f".to_owned(), Vec::new(), 1, &[]).expect("a file").1));
     TableEntry { name: name.to_owned(), id, settings, continues: continues.map(|backup| backup.name.clone()), files }
