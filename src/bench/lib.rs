@@ -23,6 +23,7 @@ mod pace;
 mod percentiles;
 mod processes;
 mod queue;
+mod real_shop;
 mod record;
 #[cfg(feature = "peers")]
 mod redis;
@@ -69,8 +70,8 @@ use trivet_cli::common::{text, time};
 /// --time count as failed, with the reason NOT_STARTED.
 ///
 /// Operations for --mix: read; write; cas (read, then write if unchanged); incr; scan (up to 100 rows with the same
-/// tag); batch10 (ten keys with the same tag, written atomically); order (write an order document; needs --table
-/// orders); list (read the 20 newest orders of a user; needs the views of `trivet order setup`); lookup (like
+/// tag); batch10 (ten keys with the same tag, written atomically); order (write an order document into a table of your
+/// own); list (read the 20 newest orders of a user; needs the views of `trivet order setup`); lookup (like
 /// scan, but by value; --table must be a view that is ordered by created_ms); transact (write one
 /// key each in TABLE, TABLE_2 and TABLE_3 in one transaction).
 ///
@@ -347,8 +348,10 @@ async fn targets(args: &Args, mix: &Mix, global: &Global) -> Ended<(String, Vec<
 
     // Only transactions use the second and the third table.
     let tables = ["", "_2", "_3"].map(|suffix| format!("{}{suffix}", args.table));
+    let writes = [Kind::Write, Kind::Cas, Kind::Incr, Kind::Batch, Kind::Order, Kind::Transact];
+    let is_written = args.load || args.view.is_some() || writes.into_iter().any(|kind| mix.has(kind));
     for name in if mix.has(Kind::Transact) { &tables[..] } else { &tables[..1] } {
-        table(&client, name, args.shards.unwrap_or(0)).await?;
+        table(&client, name, args.shards.unwrap_or(0), is_written).await?;
     }
 
     if args.spread {
@@ -414,9 +417,10 @@ async fn peers(args: &Args, mix: &Mix, connections: usize, deadline: Duration) -
     Ok((name, targets))
 }
 
-/// Creates the table if it does not exist.
-async fn table(client: &Client, name: &str, shards: u32) -> Ended<()> {
+/// Creates the table if it does not exist. Refuses a protected one that is to be written.
+async fn table(client: &Client, name: &str, shards: u32, is_written: bool) -> Ended<()> {
     match client.admin().table(name).await {
+        Ok(details) if is_written => Ok(details.table.check_unprotected()?),
         Ok(_) => Ok(()),
         Err(error) if error.reason == Reason::UnknownTable => {
             match client.admin().create_table(NewTable::hash(name, shards)).await {

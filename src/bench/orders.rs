@@ -11,7 +11,7 @@ use trivet_cli::common::global::Global;
 /// Number of users that the orders belong to.
 const USERS: u32 = 1_000;
 
-/// Measures `order create`. Needs the tables of `trivet order setup`; the orders stay there.
+/// Measures `order create`. Needs the tables of `trivet order setup`; the orders stay there. Refuses a shop with other orders.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet bench orders --orders 20000")]
 pub struct Args {
@@ -25,7 +25,10 @@ pub struct Args {
 
 /// Runs `bench orders`.
 pub async fn run(args: &Args, global: &Global) -> Ended {
-    let orders = &Orders::new(global.connect().await?);
+    let client = global.connect().await?;
+    crate::real_shop::refuse(&client).await?;
+
+    let orders = &Orders::new(client);
     let clock = Clock::system();
     let series = random_u64();
     let amount = Amount::parse("9.99")?;

@@ -141,7 +141,7 @@ pub async fn run(path: &Path, args: &Args, global: &Global) -> Ended {
     }
 
     let client = global.connect().await?;
-    ensure_table(&client, &args.table, args.shards.unwrap_or(0)).await?;
+    ensure_table(&client, &args.table, args.shards.unwrap_or(0), true).await?;
     let journal = Journal::create(path).map_err(Stop::error)?;
     let value_bytes = (args.value_size as usize).max(NUMBER_DIGITS);
     journal.note(&JournalEntry::Run { table: args.table.clone(), value_bytes })?;

@@ -179,3 +179,17 @@ async fn the_warning_needs_only_the_right_to_read_the_table() {
     let said = bench(BUILT_BY_CARGO, &secured.0, &format!("{SHORT_LOAD} --mix read --ca ca --token-file token"));
     assert_eq!(said.contains(ABOUT_THE_NODE), IS_UNOPTIMISED, "{said}");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn benchmarks_add_no_orders_to_a_real_shop() {
+    let cluster = Cluster::of(1).await;
+    let trivet = |line: &str| cluster.trivet(&line.split(' ').collect::<Vec<_>>());
+    trivet("order setup --checkout --shards 1").ok();
+    trivet("order create --user ana --key cart-1 --amount 8").ok();
+
+    for kind in ["job --ops 1", "job --only checkout --ops 1", "orders --orders 1", "sale --buyers 1 --items 1"] {
+        let refused = trivet(&format!("bench {kind}"));
+        assert!(refused.code == 2 && refused.err.contains("no benchmark has made"), "{kind}: {refused:?}");
+    }
+    assert_eq!(["orders", "product_stock"].map(|it| trivet(&format!("scan {it} --count")).ok()), ["1\n", "0\n"]);
+}

@@ -38,6 +38,7 @@ const CATCH_UP_USERS: u32 = 48;
 /// The calls go to the gRPC order service, on one connection to each of the --endpoints. Each call goes to the leader
 /// of its slot if that is one of them. A failed call is counted and repeated. The measured time includes linearizable
 /// reads of both views at the end. Needs the tables of `trivet order setup --checkout`; the orders stay there.
+/// Refuses to write to a shop with other orders.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
@@ -114,6 +115,9 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
     let connections = OrderConnection::open_all(addresses.collect(), global).await?;
     if connections.is_empty() {
         return Err(Stop::usage("--endpoints is empty: name at least one node"));
+    }
+    if args.only != Some(OrderCall::List) {
+        crate::real_shop::refuse(&global.connect().await?).await?;
     }
     if args.only == Some(OrderCall::Checkout) {
         global.connect().await?.table(PRODUCT_STOCK).increment(HOT_PRODUCT, args.ops as i64).await?;

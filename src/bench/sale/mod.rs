@@ -27,7 +27,7 @@ const NEAR_BYTES: usize = 1 << 20;
 ///
 /// Each buyer reads the stock from a near cache, gets recommendations unless the rule `recommendations` is off, and tries
 /// to check out an item. The sale uses the table `sale` and the tables of `trivet order setup --checkout`. Its orders
-/// stay there, unpaid.
+/// stay there, unpaid. It refuses a shop with other orders.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet bench sale --buyers 5000 --items 500 --time 10s")]
 pub struct Args {

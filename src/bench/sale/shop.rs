@@ -47,9 +47,11 @@ pub struct Shop {
 impl Shop {
     /// Creates the missing tables, and stores the stock.
     pub async fn open(client: Client, items: u32) -> Ended<Shop> {
+        crate::real_shop::refuse(&client).await?;
+
         let orders = Orders::new(client.clone());
         set_up(&client, &SetUp { checkout: true, ..SetUp::default() }).await?;
-        crate::table(&client, NAME, 0).await?;
+        crate::table(&client, NAME, 0, true).await?;
 
         let table = client.table(NAME);
         let item = format!("sale-{}", Clock::system().wall_ms());
