@@ -175,7 +175,7 @@ async fn missing(table: &Table, key: &[u8]) -> String {
 /// The value is the argument VALUE, the content of a file (--file), or the standard input (if VALUE is '-').
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  trivet put orders o-1 '{\"amount\": 1177}'\n  trivet put sessions s-9 token --ttl 30m\n  trivet put files logo --file logo.png\n  date | trivet put notes now -"
+    after_help = "Examples:\n  trivet put invoices i-1 '{\"amount\": 1177}'\n  trivet put sessions s-9 token --ttl 30m\n  trivet put files logo --file logo.png\n  date | trivet put notes now -"
 )]
 pub struct Put {
     /// Name of the table
@@ -217,7 +217,7 @@ pub async fn put(args: Put, global: &Global) -> Ended {
 /// --prefix, each key is deleted on its own, so keys written meanwhile may stay. A prefix needs --yes if it covers more
 /// than 100 keys or the whole table.
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Examples:\n  trivet del orders o-1\n  trivet del sessions user:42/ --prefix")]
+#[command(after_help = "Examples:\n  trivet del carts c-1\n  trivet del sessions user:42/ --prefix")]
 pub struct Del {
     /// Name of the table
     table: String,
@@ -273,7 +273,13 @@ async fn del_all(table: &Table, prefix: Bytes, is_confirmed: bool, global: &Glob
 pub async fn del(args: Del, global: &Global) -> Ended {
     let key = text::argument(&args.key, args.hex).map_err(Stop::usage)?;
     if args.prefix {
-        return del_all(&global.connect().await?.table(&*args.table), key, args.yes, global).await;
+        let client = global.connect().await?;
+        // Otherwise the command would first ask to confirm a loss. The nodes still check each deletion.
+        if !args.yes {
+            let known = client.admin().tables().await?.into_iter().find(|known| known.table.name == args.table);
+            known.map_or(Ok(()), |known| known.table.check_unprotected())?;
+        }
+        return del_all(&client.table(&*args.table), key, args.yes, global).await;
     }
     write(&args.table, Operation { key, action: Action::Delete }, "version", global).await
 }
@@ -283,7 +289,7 @@ pub async fn del(args: Del, global: &Global) -> Ended {
 /// If it does not, the command changes nothing, prints what the key holds and exits with 3.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  trivet cas orders o-1 paid --expect open\n  trivet cas orders o-1 paid --expect-version 115928374655\n  trivet cas locks leader me --absent --ttl 30s"
+    after_help = "Examples:\n  trivet cas invoices i-1 paid --expect open\n  trivet cas invoices i-1 paid --expect-version 115928374655\n  trivet cas locks leader me --absent --ttl 30s"
 )]
 #[command(group = clap::ArgGroup::new("expected").required(true).multiple(false))]
 pub struct Cas {

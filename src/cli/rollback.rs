@@ -2,8 +2,10 @@
 
 use bytes::Bytes;
 use serde_json::{Value, json};
+use trivet_base::access::{Keys, Need, Right};
 use trivet_base::runtime::Clock;
 use trivet_base::types::{Answer, ReadLevel, Reason, Row, ScanBounds, Timestamp, Versioned};
+use trivet_client::leftovers::is_staging;
 use trivet_client::orders::schema::{ORDERS, TIMEOUTS_TABLE};
 use trivet_client::orders::{Orders, TimeoutHold};
 use trivet_client::{Client, Difference, Rollback, RollbackReport, Table};
@@ -26,6 +28,9 @@ const EXPIRED: &str = "the value of that moment has expired";
 ///
 /// A rollback needs --yes if it replaces or deletes more than 100 keys, or covers the whole table.
 ///
+/// With --all, a table of a set, such as `orders`, brings all tables of its set. Stop their writers first. A table that
+/// only its service writes has no other rollback.
+///
 /// With --prefix or --all, a rollback of the orders or their queue holds the timeouts: see `trivet order expire`.
 #[derive(Clone, Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("keys").required(true))]
@@ -34,8 +39,8 @@ const EXPIRED: &str = "the value of that moment has expired";
 )]
 #[command(after_help = "\
 Examples:
-  trivet history orders o-1
-  trivet rollback orders o-1 --to 115928374655 --dry-run
+  trivet history prices p-1
+  trivet rollback prices p-1 --to 115928374655 --dry-run
   trivet rollback carts --tag user:42 --to 2026-01-31T12:00:00Z
   trivet rollback prices --all --to 2026-01-31T12:00:00Z --dry-run")]
 pub struct Args {
@@ -92,30 +97,84 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     };
 
     let client = global.connect_for_bulk().await?;
-    let table = client.table(&*args.table);
+    let tables = if args.all { with_its_set(&client, &args.table).await? } else { vec![client.table(&*args.table)] };
     if !args.yes && !args.dry_run {
-        losses::confirm(loss(&table, &bounds, args.to).await?, args.yes)?;
+        let mut losses = Vec::new();
+        for table in &tables {
+            losses.extend(loss(table, &bounds, args.to).await?);
+        }
+        losses::confirm(losses, args.yes)?;
     }
-    let mut rollback = table.plan_rollback(bounds.clone(), args.to).await?;
+
+    // Each plan checks the history of its table, so all of them come before the first change.
+    let mut rollbacks = Vec::new();
+    for table in &tables {
+        rollbacks.push((table.name(), table.plan_rollback(bounds.clone(), args.to).await?));
+    }
     if args.dry_run {
-        return preview(rollback, global).await;
+        return preview(rollbacks, global).await;
     }
 
     // The rollback of one order is a decision about that order. That of many undoes payments which nobody has looked at.
-    let holds_timeouts = args.tag.is_none() && [ORDERS, TIMEOUTS_TABLE].contains(&args.table.as_str());
-    if holds_timeouts {
-        rollback = hold_timeouts(rollback, bounds, &args, &client).await?;
+    let holds_timeouts = |table: &str| args.tag.is_none() && [ORDERS, TIMEOUTS_TABLE].contains(&table);
+    let mut prepared = Vec::new();
+    for (table, mut rollback) in rollbacks {
+        if holds_timeouts(table) {
+            let args = Args { table: table.to_owned(), ..args.clone() };
+            rollback = hold_timeouts(rollback, bounds.clone(), &args, &client).await?;
+        }
+        prepared.push(rollback);
     }
 
-    let report = rollback.apply().await.map_err(|error| {
-        let stop = Stop::from(error);
-        let advice = "some keys may be rolled back already: remove the cause, and run the same command again";
-        Stop { message: format!("{}\n{advice}", stop.message), ..stop }
-    })?;
-    if holds_timeouts {
+    let report = apply(prepared).await?;
+    if tables.iter().any(|table| holds_timeouts(table.name())) {
         add_missing_timeouts(&client).await?;
     }
     show(&report, global)
+}
+
+/// A table, or all tables of its set. The caller's rights on these are checked first, so that none changes alone.
+async fn with_its_set(client: &Client, name: &str) -> Ended<Vec<Table>> {
+    let admin = client.admin();
+    let named = admin.table(name).await?.table;
+    let Some(member) = named.set.filter(|_| named.view.is_none() && !is_staging(name)) else {
+        return Ok(vec![client.table(name)]);
+    };
+
+    let mut members: Vec<_> = admin.tables().await?.into_iter().map(|details| details.table).collect();
+    members.retain(|table| table.is_in_set(&member.set) && table.view.is_none() && !is_staging(&table.name));
+
+    // The list also has the protected tables that the caller may not see.
+    let rights = admin.rights().await?;
+    let protected = members.iter().filter_map(|table| table.protection()).flat_map(|it| &it.protected_tables);
+    let needs = protected.map(|table| (Right::Schema, table)).chain(members.iter().map(|it| (Right::Write, &it.name)));
+    for (right, table) in needs {
+        rights.require(Need::Table(right, table, Keys::ALL))?;
+    }
+
+    let names: Vec<&str> = members.iter().map(|table| table.name.as_str()).collect();
+    eprintln!("note: the rollback takes the set {} whole: {}", member.set, names.join(", "));
+    let client = client.overriding_protection();
+    Ok(names.into_iter().map(|name| client.table(name)).collect())
+}
+
+/// Applies the rollbacks of several tables, and adds up their reports.
+async fn apply(rollbacks: Vec<Rollback>) -> Ended<RollbackReport> {
+    let mut total = RollbackReport { atomic: rollbacks.len() == 1, ..RollbackReport::default() };
+    for rollback in rollbacks {
+        let report = rollback.apply().await.map_err(|error| {
+            let stop = Stop::from(error);
+            let advice = "some keys may be rolled back already: remove the cause, and run the same command again";
+            Stop { message: format!("{}\n{advice}", stop.message), ..stop }
+        })?;
+
+        total.restored += report.restored;
+        total.deleted += report.deleted;
+        total.conflicts += report.conflicts;
+        total.conflict_keys.extend(report.conflict_keys);
+        total.atomic &= report.atomic;
+    }
+    Ok(total)
 }
 
 /// The loss of a rollback that covers many keys. A key that returns loses nothing.
@@ -200,26 +259,34 @@ async fn one_key(table: &Table, key: Bytes, args: &Args, global: &Global) -> End
     Ok(Exit::Ok)
 }
 
-/// Prints each difference as soon as it is found.
-async fn preview(mut rollback: Rollback, global: &Global) -> Ended {
+/// Prints each difference as soon as it is found. If there are several tables, each line names its own.
+async fn preview(rollbacks: Vec<(&str, Rollback)>, global: &Global) -> Ended {
+    let is_one_table = rollbacks.len() == 1;
+    let mut is_atomic = is_one_table;
     let mut restored = 0_u64;
     let mut deleted = 0_u64;
-    while let Some(difference) = rollback.next_difference().await? {
-        match difference.then {
-            Some(_) => restored += 1,
-            None => deleted += 1,
+    for (table, mut rollback) in rollbacks {
+        while let Some(difference) = rollback.next_difference().await? {
+            match difference.then {
+                Some(_) => restored += 1,
+                None => deleted += 1,
+            }
+
+            let table = Some(table).filter(|_| !is_one_table);
+            let line = if global.json() {
+                difference_json(difference, table).to_string()
+            } else {
+                difference_line(&difference, table)
+            };
+            output::stream(&(line + "\n"))?;
         }
-        let line = if global.json() { difference_json(difference).to_string() } else { difference_line(&difference) };
-        output::stream(&(line + "\n"))?;
+        is_atomic &= rollback.is_atomic();
     }
 
     if !global.json() {
         let restored = text::count(restored, "key");
         let deleted = text::count(deleted, "key");
-        say!(
-            "would restore {restored} and delete {deleted}, {}; nothing changed (--dry-run)",
-            how(rollback.is_atomic())
-        );
+        say!("would restore {restored} and delete {deleted}, {}; nothing changed (--dry-run)", how(is_atomic));
     }
     Ok(Exit::Ok)
 }
@@ -229,9 +296,9 @@ fn until(found: &Versioned) -> String {
     found.expires_ms.map(|end| format!(" until {}", time::show_time_ms(end))).unwrap_or_default()
 }
 
-fn difference_line(Difference { key, now, then, expired }: &Difference) -> String {
+fn difference_line(Difference { key, now, then, expired }: &Difference, table: Option<&str>) -> String {
     let shown = |found: &Versioned| text::show_within(&found.value, Some(VALUE_WIDTH)) + &until(found);
-    let key = text::show(key);
+    let key = table.map(|table| format!("{table} ")).unwrap_or_default() + &text::show(key);
     let now = now.as_ref().map_or("absent".to_owned(), shown);
     match then {
         Some(then) => format!("restore  {key}  {}  (now {now})", shown(then)),
@@ -240,11 +307,15 @@ fn difference_line(Difference { key, now, then, expired }: &Difference) -> Strin
     }
 }
 
-fn difference_json(Difference { key, now, then, expired }: Difference) -> Value {
+fn difference_json(Difference { key, now, then, expired }: Difference, table: Option<&str>) -> Value {
     let row = |Versioned { timestamp, value, expires_ms }| {
         render::row_json(&Row { key: key.clone(), timestamp, value: Some(value), expires_ms })
     };
-    json!({"now": now.map(row), "would_become": then.map(row), "expired": expired})
+    let mut json = json!({"now": now.map(row), "would_become": then.map(row), "expired": expired});
+    if let Some(table) = table {
+        json["table"] = table.into();
+    }
+    json
 }
 
 fn how(is_atomic: bool) -> &'static str {

@@ -166,7 +166,7 @@ pub struct Alter {
 /// a rule from the table, needs --yes. To put a restored table and its views in the place of others, use
 /// `trivet restore --replace`.
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Example:\n  trivet table rename orders_new orders")]
+#[command(after_help = "Example:\n  trivet table rename prices_new prices")]
 pub struct Rename {
     /// Current name
     name: String,

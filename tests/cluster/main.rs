@@ -102,6 +102,7 @@ mod splits;
 mod spread;
 mod stored_bytes;
 mod switches;
+mod table_sets;
 mod tables;
 mod together;
 mod transactions;

@@ -26,7 +26,7 @@ pub struct Args {
     at: PlaceArgs,
     #[command(flatten)]
     keys: KeyArgs,
-    /// Restore only this table or view, under another name if given; may be repeated
+    /// Restore only this table or view, under another name if given; may be repeated. Under its own name, a table of a set, such as orders, brings the whole set
     #[arg(long = "table", value_name = "NAME[=NEW_NAME]", value_parser = parse_name)]
     tables: Vec<(String, String)>,
     /// Leave out this table or view; may be repeated

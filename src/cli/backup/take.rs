@@ -20,7 +20,7 @@ use crate::common::{text, time};
 pub struct Args {
     #[command(flatten)]
     at: PlaceArgs,
-    /// Back up only this table or view; may be repeated
+    /// Back up only this table or view; may be repeated. A table of a set, such as orders, brings the whole set
     #[arg(long = "table", value_name = "NAME")]
     tables: Vec<String>,
     /// Back up all rows, even of tables that are in an earlier backup

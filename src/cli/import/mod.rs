@@ -74,9 +74,9 @@ const CHUNKS_AHEAD: usize = 8;
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
-  trivet import orders orders.jsonl.gz --key '{order_id}'
-  trivet import orders sheet.csv --key '{order_id}' --dry-run
-  psql -c \"copy orders to stdout csv header\" | trivet import orders - --key '{order_id}'")]
+  trivet import shop_orders orders.jsonl.gz --key '{order_id}'
+  trivet import shop_orders sheet.csv --key '{order_id}' --dry-run
+  psql -c \"copy orders to stdout csv header\" | trivet import shop_orders - --key '{order_id}'")]
 pub struct Args {
     /// Name of the table
     table: String,
@@ -116,6 +116,8 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 
     let client = global.connect_for_bulk().await?;
     let descriptor = client.admin().table(&args.table).await?.table;
+    descriptor.check_unprotected()?;
+
     let id = descriptor.id;
     let table = format!("{}/{}", client.cluster(), id.0);
     let beginning = ImportPosition { table, ..ImportPosition::default() };
