@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use sha2::{Digest, Sha256};
+use trivet_base::catalog::change::name_of_next;
 use trivet_base::catalog::tables_of_view;
 use trivet_base::text;
 use trivet_base::types::{
@@ -280,6 +281,16 @@ impl<'a> RestorePlan<'a> {
             let is_planned = self.views.iter().any(|planned| planned.names.name == *name);
             is_in_use && !is_planned && view.sources.iter().any(|source| replaced.contains(source))
         });
+
+        // The renaming of a view ends its automatic replacement, and is refused during any other.
+        let moved = views.iter().map(|view| &view.table.table.name);
+        let renamed = moved.chain(self.views.iter().map(|planned| &planned.names.name));
+        let replacements: BTreeSet<String> = renamed.map(|name| name_of_next(name)).collect();
+        let ends_with_renaming = |view: &ViewDetails| {
+            replacements.contains(&view.table.table.name)
+                && ViewEntry::from_details(view.clone()).is_ok_and(|entry| is_replacement(&entry))
+        };
+        views.retain(|view| !ends_with_renaming(view));
         Ok(views)
     }
 
