@@ -1,5 +1,7 @@
 //! Backups and restores of roles, users and tokens, and restores with limited rights.
 
+use trivet_base::types::{Reason, SetMember};
+
 use super::Secured;
 use super::approvals::log_in;
 use super::model::view;
@@ -160,4 +162,39 @@ async fn older_orders_need_a_confirmation_if_the_caller_cannot_hold_their_timeou
     cluster.refuses(&rollback, 2, "timeouts can cancel");
     cluster.run(&format!("{rollback} --yes")).ok();
     cluster.refuses(&format!("{as_clerk} restore place --table orders --replace"), 2, "timeouts can cancel");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_caller_with_the_right_schema_on_a_set_joins_it_or_overrides_its_protection() {
+    let secured = Secured::of(1);
+    for line in [
+        "table create a --hash",
+        "table create b --hash",
+        "table create own --hash",
+        "put a k 1",
+        "role create part --allow read,write,schema --table a --table own",
+        "role grant part --allow read,write --table b",
+        "role create whole --allow read,write,schema --table a --table b",
+    ] {
+        secured.admin(line);
+    }
+    let part = secured.client(&secured.token("part", "part")).await;
+    let whole = secured.client(&secured.token("whole", "whole")).await;
+    let member = || SetMember::of("s").protected();
+    whole.admin().mark_sets(&[("a", member()), ("b", member())]).await.expect("marked");
+
+    let joined = part.admin().mark_sets(&[("own", member())]).await;
+    let written = part.overriding_protection().table("a").delete("k").await.map(drop);
+    assert_eq!([joined, written].map(|it| it.expect_err("refused").reason), [Reason::PermissionDenied; 2]);
+    secured.refuses("--ca ca --token-file part rollback a --all --to 0 --yes", 7, "lacks the right 'schema'");
+    secured.admin("backup marked --table a");
+    secured.refuses("--ca ca --token-file whole rollback a --all --to 0 --yes", 0, "deleted 1 key");
+
+    // Without rights on the staging names, the restore fills the tables in place and then marks them.
+    for line in ["table drop a --yes", "table drop b --yes"] {
+        secured.admin(line);
+    }
+    secured.refuses("--ca ca --token-file whole restore marked --table b", 0, "cannot rename tables");
+    assert_eq!(secured.admin("get a k").trim(), "1");
+    secured.refuses("--cert tls put a k 2", 7, "belongs to the service s");
 }
