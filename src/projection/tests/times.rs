@@ -79,7 +79,7 @@ fn look_up(order_by: &str, edition: Edition, times: &[&str], lookup: &Lookup) ->
     let format = KeyFormat::of(&definition).in_edition(edition);
     let (start, end) = format.range("v", lookup).expect("a range");
 
-    let keys: Vec<_> = rows.keys().filter(|key| start <= **key && **key < end).collect();
+    let keys: Vec<_> = rows.keys().filter(|key| start <= **key && **key < end && !crate::key::hides(key)).collect();
     let decoded = format.decode(keys.into_iter()).expect("valid keys");
     let fields = decoded.iter().map(|key| serde_json::from_slice::<Value>(&key.order_by).expect("JSON"));
     fields.map(|fields| fields["at"].as_str().expect("a text").to_owned()).collect()
