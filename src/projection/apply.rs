@@ -16,6 +16,7 @@ use super::decimal::Decimal;
 use super::document::push_text;
 use super::effect::{Effect, FunctionKind, GroupValue, RowChange};
 use super::gaps::is_gap_rest;
+use super::group_keys::{shown_values, visible_rest};
 use super::key;
 
 /// Memory reserved at once for each value in the row of a group or in its totals, in bytes.
@@ -52,24 +53,9 @@ pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Optio
                 rows.set(effect.key(), Some(value.clone()));
             }
             RowChange::Delete { .. } => rows.set(effect.key(), None),
-            RowChange::Group { label, told: values, count, sums } => {
-                let totals_key = effect.totals_key();
-                let mut totals = rows.get(&totals_key)?.and_then(|stored| GroupTotals::parse(&stored, sums.len()));
-                let totals =
-                    totals.get_or_insert_with(|| GroupTotals { count: 0, sums: vec![Decimal::default(); sums.len()] });
-                totals.count = totals.count.saturating_add(*count);
-                for (total, sum) in totals.sums.iter_mut().zip(sums) {
-                    *total = total.plus(*sum);
-                }
-
-                if totals.count <= 0 {
-                    rows.set(totals_key, None);
-                    rows.set(effect.key(), None);
-                } else {
-                    let row = rows.group(&effect.tag, label, values, totals)?;
-                    rows.set(totals_key, Some(totals.encode()));
-                    rows.set_computed(effect.key(), Some(row))?;
-                }
+            RowChange::Group { group, label, told: values, count, sums } => {
+                let layout = GroupLayout { tag: &effect.tag, group, label, values };
+                rows.add_to_group(&layout, effect.totals_key(), *count, sums)?;
             }
             RowChange::Merge { parts, has_sole_members } => {
                 let row = rows.merged(&effect.tag, parts, *has_sole_members)?;
@@ -105,6 +91,35 @@ impl GroupTotals {
         push(&mut out, self.count);
         self.sums.iter().for_each(|sum| push(&mut out, format_args!(" {sum}")));
         out.into()
+    }
+}
+
+/// Where the rows of a group lie, and what its visible row contains. The fields are those of [`RowChange::Group`].
+struct GroupLayout<'a> {
+    tag: &'a [u8],
+    group: &'a [u8],
+    label: &'a str,
+    values: &'a [GroupValue],
+}
+
+impl GroupLayout<'_> {
+    fn names_of(&self, kind: FunctionKind) -> impl Iterator<Item = &str> {
+        self.values.iter().filter(move |value| value.what == kind).map(|value| value.name.as_str())
+    }
+
+    /// The JSON of the values of `group_by` that the visible row shows with these totals.
+    fn shown_with(&self, totals: &GroupTotals) -> Vec<String> {
+        if self.group.is_empty() {
+            return Vec::new();
+        }
+        let first = totals.sums.len().saturating_sub(self.names_of(FunctionKind::GroupLabel).count());
+        shown_values(self.group, totals.sums[first..].iter().map(|numbers| *numbers != Decimal::default()))
+    }
+
+    /// The key of the visible row that shows these values of `group_by`.
+    fn key_with(&self, shown: &[String]) -> Bytes {
+        let rest = if shown.is_empty() { None } else { visible_rest(shown) };
+        key::under(self.tag, &rest.unwrap_or_default())
     }
 }
 
@@ -169,9 +184,42 @@ impl RowOverlay<'_> {
         })
     }
 
-    fn group(&self, tag: &Bytes, label: &str, values: &[GroupValue], totals: &GroupTotals) -> Result<Bytes> {
-        // The row begins with the values of its tag, and the aggregates follow.
-        let further = values.iter().filter(|value| value.what == FunctionKind::Label).map(|value| value.name.as_str());
+    /// Adds to the totals of a group, and rewrites or removes its rows.
+    fn add_to_group(
+        &mut self,
+        layout: &GroupLayout<'_>,
+        totals_key: Bytes,
+        count: i64,
+        sums: &[Decimal],
+    ) -> Result<()> {
+        let stored = self.get(&totals_key)?.and_then(|stored| GroupTotals::parse(&stored, sums.len()));
+        let formerly_shown = stored.as_ref().map(|totals| layout.shown_with(totals));
+
+        let mut totals = stored.unwrap_or_else(|| GroupTotals { count: 0, sums: vec![Decimal::default(); sums.len()] });
+        totals.count = totals.count.saturating_add(count);
+        for (total, sum) in totals.sums.iter_mut().zip(sums) {
+            *total = total.plus(*sum);
+        }
+
+        let shown = layout.shown_with(&totals);
+        if totals.count <= 0 {
+            self.set(totals_key, None);
+            self.set(layout.key_with(&formerly_shown.unwrap_or(shown)), None);
+            return Ok(());
+        }
+
+        if let Some(former) = formerly_shown.filter(|former| *former != shown) {
+            self.set(layout.key_with(&former), None);
+        }
+        let row = self.group(layout, &shown, &totals)?;
+        self.set(totals_key, Some(totals.encode()));
+        self.set_computed(layout.key_with(&shown), Some(row))
+    }
+
+    fn group(&self, layout: &GroupLayout<'_>, shown: &[String], totals: &GroupTotals) -> Result<Bytes> {
+        // The row begins with the values of its tag and those of `group_by`, and the aggregates follow.
+        let &GroupLayout { tag, group, label, values } = layout;
+        let further = layout.names_of(FunctionKind::Label);
         let labels: Vec<&str> = std::iter::once(label).filter(|label| !label.is_empty()).chain(further).collect();
         let mut out = String::with_capacity(VALUE_BYTES_USUAL * (1 + values.len()));
         for (label, value) in labels.iter().zip(key::values_of_tag(tag, labels.len())) {
@@ -180,15 +228,22 @@ impl RowOverlay<'_> {
             out.push(':');
             push_text(&mut out, &value);
         }
+        for (label, json) in layout.names_of(FunctionKind::GroupLabel).zip(shown) {
+            out.push(if out.is_empty() { '{' } else { ',' });
+            push_text(&mut out, label);
+            out.push(':');
+            out.push_str(json);
+        }
 
         let mut sums = totals.sums.iter().copied();
         let mut next_sum = || sums.next().unwrap_or_default();
-        for (place, value) in values.iter().enumerate().filter(|(_, value)| value.what != FunctionKind::Label) {
+        let is_label = |value: &GroupValue| matches!(value.what, FunctionKind::Label | FunctionKind::GroupLabel);
+        for (place, value) in values.iter().enumerate().filter(|(_, value)| !is_label(value)) {
             out.push(if out.is_empty() { '{' } else { ',' });
             push_text(&mut out, &value.name);
             out.push(':');
             match value.what {
-                FunctionKind::Label => {}
+                FunctionKind::Label | FunctionKind::GroupLabel => {}
                 FunctionKind::Count => push(&mut out, totals.count),
                 FunctionKind::Sum => push(&mut out, next_sum()),
                 FunctionKind::SumOrNull => match (next_sum(), next_sum()) {
@@ -200,7 +255,7 @@ impl RowOverlay<'_> {
                     None => out.push_str("null"),
                 },
                 FunctionKind::Min | FunctionKind::Max => {
-                    let prefix = key::under(tag, &value.members(place));
+                    let prefix = key::under(tag, &key::in_group(group, value.members(place)));
                     let end = if value.what == FunctionKind::Max { RangeEnd::Last } else { RangeEnd::First };
                     out.push_str(&String::from_utf8_lossy(self.edge(&prefix, end)?.as_deref().unwrap_or(b"null")));
                 }

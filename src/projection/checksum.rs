@@ -6,6 +6,7 @@
 //! - Counts and sums are linear. Each adds its value times a hash of its tag, modulo a prime. So the documents of a
 //!   group add as much as its totals do, in any order.
 //! - The visible row of a group follows from its totals and members. These are adjacent to it, so it is computed again.
+//!   With `group_by`, the row lies further on. The stored row then adds its hash, and the computed one subtracts it.
 //!
 //! The sum has many *buckets*, and a hash of its key assigns each row to one. The buckets that differ ([`Suspects`])
 //! contain all wrong rows, so a search can skip the others.
@@ -24,7 +25,7 @@ use super::gaps::is_gap_rest;
 use super::key::{self, split_key};
 use super::omissions;
 use super::projector::Projector;
-use super::window::{GroupSummary, Window, is_of_group};
+use super::window::{GroupRows, GroupSummary, Window, is_of_group};
 
 /// The modulus of the sums. A bucket misses wrong rows with a probability of about 1 / `PRIME`.
 const PRIME: u64 = (1 << 61) - 1;
@@ -47,12 +48,19 @@ impl ViewSum {
             self.add_single(&key::under(&part.tag, rest), value);
         }
         if self.kind == Kind::Aggregate || omissions::is_tag(&part.tag) {
-            self.add_totals(&part.tag, part.count, &part.sums);
+            self.add_totals(&part.tag, &part.group, part.count, &part.sums);
         }
     }
 
     fn add_single(&mut self, row_key: &[u8], value: &[u8]) {
-        let term = u128::from(hash_of((row_key, value)));
+        self.add_row_term(row_key, hash_of((row_key, value)).into());
+    }
+
+    fn subtract_single(&mut self, row_key: &[u8], value: &[u8]) {
+        self.add_row_term(row_key, (PRIME - hash_of((row_key, value)) % PRIME).into());
+    }
+
+    fn add_row_term(&mut self, row_key: &[u8], term: u128) {
         self.add_term(row_key, term);
 
         // The row of a group may agree with a wrong member, and is then wrong too.
@@ -63,12 +71,12 @@ impl ViewSum {
         }
     }
 
-    fn add_totals(&mut self, tag: &[u8], count: i64, sums: &[Decimal]) {
+    fn add_totals(&mut self, tag: &[u8], group: &[u8], count: i64, sums: &[Decimal]) {
         let count = count.rem_euclid(PRIME.cast_signed()).cast_unsigned();
         let values = std::iter::once(count).chain(sums.iter().map(|sum| sum.residue(PRIME)));
 
         for (place, value) in values.enumerate() {
-            self.add_term(tag, u128::from(hash_of((tag, place))) * u128::from(value));
+            self.add_term(tag, u128::from(hash_of((tag, group, place))) * u128::from(value));
         }
     }
 
@@ -80,17 +88,20 @@ impl ViewSum {
 
 /// The buckets that contain wrong or missing rows.
 #[derive(Clone)]
-pub struct Suspects(Vec<bool>);
+pub struct Suspects {
+    kind: Kind,
+    buckets: Vec<bool>,
+}
 
 impl Suspects {
     /// Whether all rows are right.
     pub fn is_empty(&self) -> bool {
-        !self.0.contains(&true)
+        !self.buckets.contains(&true)
     }
 
     /// Whether the row with this key may be wrong or missing.
     pub fn contains(&self, row_key: &[u8]) -> bool {
-        self.0[bucket_of(bucket_name(row_key), self.0.len())]
+        self.buckets[bucket_of(bucket_name(self.kind, row_key), self.buckets.len())]
     }
 
     /// Adds the suspect rows of a contribution to a window.
@@ -99,8 +110,8 @@ impl Suspects {
     }
 
     fn insert(&mut self, name: &[u8]) {
-        let bucket = bucket_of(name, self.0.len());
-        self.0[bucket] = true;
+        let bucket = bucket_of(name, self.buckets.len());
+        self.buckets[bucket] = true;
     }
 }
 
@@ -111,8 +122,9 @@ fn hash_of(value: impl Hash) -> u64 {
 }
 
 /// The bytes that choose the bucket of a row: the tag for the rows of a group, and otherwise the whole key.
-fn bucket_name(row_key: &[u8]) -> &[u8] {
-    split_key(row_key).filter(|_| is_of_group(row_key)).map_or(row_key, |(tag, _)| tag)
+fn bucket_name(kind: Kind, row_key: &[u8]) -> &[u8] {
+    let is_shared = |rest: &[u8]| is_of_group(row_key) || (kind == Kind::Aggregate && !key::hides_rest(rest));
+    split_key(row_key).filter(|(_, rest)| is_shared(rest)).map_or(row_key, |(tag, _)| tag)
 }
 
 fn bucket_of(name: &[u8], buckets: usize) -> usize {
@@ -127,7 +139,7 @@ pub struct StoredSum {
     found: StoredRows,
 }
 
-/// The rows of one tag that were read so far.
+/// The rows of one group that were read so far.
 struct StoredGroup {
     group: GroupSummary,
     visible: Option<Bytes>,
@@ -147,7 +159,8 @@ impl StoredRows {
     /// The buckets whose rows are not exactly those of the documents with this checksum.
     pub fn suspects(&self, expected: &ViewSum) -> Suspects {
         let sums = self.sum.buckets.iter().zip(&expected.buckets);
-        Suspects(sums.zip(&self.broken.0).map(|((stored, right), &is_broken)| is_broken || stored != right).collect())
+        let buckets = sums.zip(&self.broken.buckets).map(|((stored, right), &is_broken)| is_broken || stored != right);
+        Suspects { kind: self.broken.kind, buckets: buckets.collect() }
     }
 }
 
@@ -156,7 +169,7 @@ impl StoredSum {
     pub fn new(projector: Projector, buckets: usize) -> StoredSum {
         let member_sets = projector.member_sets();
         let sum = ViewSum::new(projector.kind(), buckets);
-        let broken = Suspects(vec![false; sum.buckets.len()]);
+        let broken = Suspects { kind: sum.kind, buckets: vec![false; sum.buckets.len()] };
         StoredSum { projector, member_sets, open: None, found: StoredRows { count: 0, sum, broken } }
     }
 
@@ -172,22 +185,25 @@ impl StoredSum {
             self.found.sum.add_single(row_key, &value);
         }
 
-        let is_in_group = |tag: &[u8], rest: &[u8]| self.projector.kind_of(tag) != Kind::Rekeyed && !is_gap_rest(rest);
+        let lies_apart = |rest: &[u8]| is_gap_rest(rest) || (is_single && !key::hides_rest(rest));
+        let is_in_group = |tag: &[u8], rest: &[u8]| self.projector.kind_of(tag) != Kind::Rekeyed && !lies_apart(rest);
         let Some((tag, rest)) = split_key(row_key).filter(|(tag, rest)| is_in_group(tag, rest)) else {
             if !is_single {
-                self.found.broken.insert(bucket_name(row_key));
+                self.found.broken.insert(bucket_name(self.projector.kind(), row_key));
             }
             return Ok(());
         };
 
-        // The rows of one tag are adjacent, so another tag completes the open group.
-        if let Some(complete) = self.open.take_if(|open| open.group.tag != tag) {
+        // The rows of one group are adjacent, so a row of another one completes the open group.
+        let (group, in_group) = key::split_group(rest);
+        if let Some(complete) = self.open.take_if(|open| open.group.tag != tag || open.group.group != group) {
             self.check_group(complete)?;
         }
 
         let open = self.open.get_or_insert_with(|| {
             let shown = vec![None; self.member_sets.len()];
-            let group = GroupSummary { tag: row_key.slice_ref(tag), count: 0, sums: Vec::new(), shown };
+            let [tag, group] = [tag, group].map(|part| row_key.slice_ref(part));
+            let group = GroupSummary { tag, group, count: 0, sums: Vec::new(), shown };
             StoredGroup { group, visible: None, totals: None }
         });
         if rest.is_empty() {
@@ -196,7 +212,7 @@ impl StoredSum {
             open.totals = Some(value);
         } else {
             for ((prefix, shows_last), shown) in self.member_sets.iter().zip(&mut open.group.shown) {
-                if rest.starts_with(prefix) && (*shows_last || shown.is_none()) {
+                if in_group.starts_with(prefix) && (*shows_last || shown.is_none()) {
                     *shown = Some((row_key.slice_ref(rest), value.clone()));
                 }
             }
@@ -220,15 +236,18 @@ impl StoredSum {
                 self.found.broken.insert(&group.tag);
                 return Ok(());
             };
-            self.found.sum.add_totals(&group.tag, count, &sums);
+            self.found.sum.add_totals(&group.tag, &group.group, count, &sums);
             group = GroupSummary { count, sums, ..group };
         }
 
         let tag = group.tag.clone();
-        // The visible row sorts before the totals, which a merged document lacks.
-        let mut computed = group.rows(&self.projector)?.into_iter().map(|(_, value)| value);
-        let shows_other = computed.next().flatten() != visible && !planted::is(Bug::UncheckedGroupRow);
-        if shows_other || computed.next().flatten() != totals {
+        let GroupRows { visible: mut right_visible, totals: right_totals } = group.rows(&self.projector)?;
+        if let Some((row_key, value)) = right_visible.take_if(|(row_key, _)| !is_of_group(row_key)) {
+            self.found.sum.subtract_single(&row_key, &value);
+        }
+
+        let shows_other = right_visible.map(|(_, value)| value) != visible && !planted::is(Bug::UncheckedGroupRow);
+        if shows_other || right_totals.map(|(_, value)| value) != totals {
             self.found.broken.insert(&tag);
         }
         Ok(())
@@ -247,6 +266,7 @@ mod tests {
     const BUCKETS: usize = 64;
     const SUMS: &str = "[aggregates]\nn = 'count'\nsum = 'sum(n)'\nother = 'sum(m)'";
     const EXTREMES: &str = "[aggregates]\nleast = 'min(n)'\nmean = 'avg(n)'\nmost = 'max(m)'\ntop = 'max(n)'";
+    const GROUPS: &str = "group_by = ['m']\n[aggregates]\nsum = 'sum(n)'\nleast = 'min(n)'";
     /// The user and the fields `n` and `m` of each document.
     const DOCUMENTS: [(u32, &str, &str); 6] = [
         (1, "-0.75", "3"),
@@ -258,7 +278,8 @@ mod tests {
     ];
 
     fn definition(kind: &str, rest: &str) -> Definition {
-        let text = format!("name = 'v'\nkind = '{kind}'\n[[sources]]\ntable = 't'\npartition_by = 'user'\n{rest}");
+        let source = "[[sources]]\ntable = 't'\npartition_by = 'user'";
+        let text = format!("name = 'v'\nkind = '{kind}'\nwhole_transactions = false\n{source}\n{rest}");
         Definition::parse(&text).unwrap()
     }
 
@@ -290,14 +311,16 @@ mod tests {
 
     #[test]
     fn the_checksum_agrees_only_if_no_row_is_missing_invented_or_changed() {
-        for (kind, rest) in [("rekeyed", ""), ("aggregate", SUMS), ("aggregate", EXTREMES), ("merged", "as = 'p'")] {
+        let aggregates = [SUMS, EXTREMES, GROUPS].map(|rest| ("aggregate", rest));
+        for (kind, rest) in [("rekeyed", ""), ("merged", "as = 'p'")].into_iter().chain(aggregates) {
             let definition = definition(kind, rest);
             let (right, expected) = view_of(&definition, &DOCUMENTS);
             assert!(agree(&definition, &right, &expected), "{kind} {rest}");
 
             let foreign_keys = ["{1}", "{1}\x01t", "{5}", "{5}\x01t", "{1}/x", "x}", "x"].map(Bytes::from);
+            let of_groups = ["{1}\x01g3", "{1}\x01g5\x01t", "{1}\x01gx\x01t", "{1}:40330000/\"3\""].map(Bytes::from);
             let foreign_values = ["0 0 0", "01 7 8", "damaged"].map(Bytes::from);
-            for key in right.keys().chain(&foreign_keys) {
+            for key in right.keys().chain(&foreign_keys).chain(&of_groups) {
                 for value in right.values().chain(&foreign_values).map(Some).chain([None]) {
                     let mut rows = right.clone();
                     rows.remove(key);
@@ -312,7 +335,7 @@ mod tests {
 
     #[test]
     fn all_rows_of_a_lost_document_are_suspects() {
-        for (kind, rest) in [("aggregate", EXTREMES), ("merged", "as = 'p'")] {
+        for (kind, rest) in [("aggregate", EXTREMES), ("aggregate", GROUPS), ("merged", "as = 'p'")] {
             let definition = definition(kind, rest);
             let (right, expected) = view_of(&definition, &DOCUMENTS);
             let (rows, _) = view_of(&definition, &DOCUMENTS[..5]);
@@ -320,6 +343,16 @@ mod tests {
             let found = suspects(&definition, &rows, &expected);
             assert!(right.keys().all(|key| rows.contains_key(key) || found.contains(key)), "{kind}");
         }
+    }
+
+    #[test]
+    fn the_checksum_finds_totals_that_two_groups_of_a_tag_have_exchanged() {
+        let definition = definition("aggregate", "group_by = ['m']\n[aggregates]\nsum = 'sum(n)'");
+        let (right, expected) = view_of(&definition, &[(1, "5", "3"), (1, "6", "4")]);
+        let (rows, _) = view_of(&definition, &[(1, "6", "3"), (1, "5", "4")]);
+
+        let found = suspects(&definition, &rows, &expected);
+        assert!(right.keys().all(|key| found.contains(key)));
     }
 
     #[test]

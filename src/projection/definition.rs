@@ -200,7 +200,9 @@ impl Definition {
     pub fn has_steps(&self) -> bool {
         let needs_step = |measure: &Measure| matches!(measure, Measure::CountDistinct(_) | Measure::Formula);
         let has_aggregate_step = self.measures().unwrap_or_default().iter().any(|(_, measure)| needs_step(measure));
-        self.has_joins() || has_aggregate_step || !self.group_labels().is_empty()
+        let may_skip_sorting =
+            || self.whole_transactions == Some(false) && self.order_by.is_empty() && !self.has_formulas();
+        self.has_joins() || has_aggregate_step || (!self.group_labels().is_empty() && !may_skip_sorting())
     }
 
     pub(crate) fn counts_distinct(&self) -> bool {

@@ -15,8 +15,8 @@ use super::source::PARTITION_VALUES_MAX;
 const FORMAT: u8 = 1;
 /// Added to the kind of a value if the next byte is [`GroupValue::shares_with`].
 const SHARES_MEMBERS: u8 = 128;
-/// Maximum number of values in the row of a group. Besides its aggregates, a visible row has the further values of its
-/// tag, and a hidden one a count for each field of `group_by`.
+/// Maximum number of values in the row of a group: its aggregates, the further values of its tag, and one for each
+/// field of `group_by`.
 const VALUES_MAX: usize = AGGREGATES_MAX + PARTITION_VALUES_MAX + GROUP_FIELDS_MAX;
 /// Approximate memory of an effect or of one of its values, besides texts, in bytes.
 const FIXED_BYTES: usize = 64;
@@ -47,6 +47,8 @@ pub enum RowChange {
     },
     /// Add to the totals of a group, and rewrite its row.
     Group {
+        /// The encoded values of `group_by`, if the tag has several groups (from feature level 6). Otherwise empty.
+        group: Bytes,
         /// The name of the field that holds the tag, or its first value, in the row.
         label: String,
         /// The values in the row.
@@ -100,13 +102,15 @@ pub enum FunctionKind {
     Label,
     /// The sum of a field, or null without values. It has the two sums of an average.
     SumOrNull,
+    /// The next value of `group_by`. Its sum counts the documents that write it as a number. These sums come last.
+    GroupLabel,
 }
 
 impl FunctionKind {
     /// Number of sums that the totals hold for a value of this kind.
     pub fn sums(self) -> usize {
         match self {
-            FunctionKind::Sum => 1,
+            FunctionKind::Sum | FunctionKind::GroupLabel => 1,
             FunctionKind::Avg | FunctionKind::SumOrNull => 2,
             FunctionKind::Count | FunctionKind::Min | FunctionKind::Max | FunctionKind::Label => 0,
         }
@@ -119,8 +123,8 @@ impl Effect {
         let change = match &self.change {
             RowChange::Put { rest, value } => rest.len() + value.len(),
             RowChange::Delete { rest } => rest.len(),
-            RowChange::Group { label, told: values, .. } => {
-                label.len() + values.iter().map(|value| FIXED_BYTES + value.name.len()).sum::<usize>()
+            RowChange::Group { group, label, told: values, .. } => {
+                group.len() + label.len() + values.iter().map(|value| FIXED_BYTES + value.name.len()).sum::<usize>()
             }
             RowChange::Merge { parts, .. } => parts.iter().map(String::len).sum(),
         };
@@ -143,8 +147,13 @@ impl Effect {
                 out.push(1);
                 put_bytes(&mut out, rest);
             }
-            RowChange::Group { label, told: values, count, sums } => {
-                out.push(2);
+            RowChange::Group { group, label, told: values, count, sums } => {
+                if group.is_empty() {
+                    out.push(2);
+                } else {
+                    out.push(5);
+                    put_bytes(&mut out, group);
+                }
                 put_bytes(&mut out, label.as_bytes());
                 out.put_i64(*count);
                 put_count(&mut out, values.len());
@@ -194,7 +203,10 @@ fn take_effect(from: &mut Bytes) -> Option<Effect> {
     let change = match from.try_get_u8().ok()? {
         0 => RowChange::Put { rest: take_rest(from)?, value: take_bytes(from)? },
         1 => RowChange::Delete { rest: take_rest(from)? },
-        2 => {
+        kind @ (2 | 5) => {
+            // A control character in the group would give its hidden rows to another one.
+            let is_encoded = |group: &Bytes| !group.is_empty() && group.iter().all(u8::is_ascii_graphic);
+            let group = if kind == 5 { take_rest(from).filter(is_encoded)? } else { Bytes::new() };
             let label = take_text(from)?;
             let count = from.try_get_i64().ok()?;
             let mut values = Vec::new();
@@ -209,7 +221,7 @@ fn take_effect(from: &mut Bytes) -> Option<Effect> {
                 from.try_copy_to_slice(&mut sum).ok()?;
                 sums.push(Decimal::from_bytes(sum)?);
             }
-            RowChange::Group { label, told: values, count, sums }
+            RowChange::Group { group, label, told: values, count, sums }
         }
         kind @ (3 | 4) => {
             let mut parts = Vec::new();
@@ -234,6 +246,7 @@ fn take_group_value(from: &mut Bytes) -> Option<GroupValue> {
         4 => FunctionKind::Avg,
         5 => FunctionKind::Label,
         6 => FunctionKind::SumOrNull,
+        7 => FunctionKind::GroupLabel,
         _ => return None,
     };
     Some(GroupValue { name: take_text(from)?, what, shares_with })
@@ -266,7 +279,7 @@ fn take_text(from: &mut Bytes) -> Option<String> {
 /// Folds a list of effects into a shorter one with the same result: of several effects on one row, only the last
 /// remains, and several effects on one group are added.
 pub fn coalesce(effects: Vec<Effect>) -> Vec<Effect> {
-    let mut places: HashMap<(Bytes, Option<Bytes>), usize> = HashMap::with_capacity(effects.len());
+    let mut places: HashMap<(Bytes, Bytes, Option<Bytes>), usize> = HashMap::with_capacity(effects.len());
     let mut rows: Vec<Effect> = Vec::with_capacity(effects.len());
     // Effects that rewrite a row from hidden rows come after all changes of these hidden rows.
     let mut groups: Vec<Effect> = Vec::new();
@@ -276,7 +289,7 @@ pub fn coalesce(effects: Vec<Effect>) -> Vec<Effect> {
             RowChange::Put { rest, .. } | RowChange::Delete { rest } => (&mut rows, Some(rest.clone())),
             RowChange::Group { .. } | RowChange::Merge { .. } => (&mut groups, None),
         };
-        match places.entry((effect.tag.clone(), rest)) {
+        match places.entry((effect.tag.clone(), effect.group(), rest)) {
             Entry::Occupied(place) if list[*place.get()].can_fold(&effect.change) => {
                 list[*place.get()].fold(effect.change)
             }
@@ -292,18 +305,25 @@ pub fn coalesce(effects: Vec<Effect>) -> Vec<Effect> {
 }
 
 impl Effect {
-    /// The key of the row that the effect sets, removes or rewrites.
+    /// The key of the row that the effect sets, removes or rewrites. For one of several groups under a tag, that is the
+    /// key of the totals, because the key of the visible row depends on them.
     pub fn key(&self) -> Bytes {
         match &self.change {
             RowChange::Put { rest, .. } | RowChange::Delete { rest } => key::under(&self.tag, rest),
+            RowChange::Group { group, .. } if !group.is_empty() => self.totals_key(),
             RowChange::Group { .. } | RowChange::Merge { .. } => key::under(&self.tag, b""),
         }
     }
 
-    /// The key of the hidden row that holds the totals of the effect's tag, if that tag is a group.
+    /// The key of the hidden row that holds the totals of the effect's group, if it changes one.
     #[doc(hidden)]
     pub fn totals_key(&self) -> Bytes {
-        key::under(&self.tag, &key::totals())
+        key::under(&self.tag, &key::in_group(&self.group(), key::totals()))
+    }
+
+    /// The group whose totals the effect changes, if its tag has several. Otherwise empty.
+    fn group(&self) -> Bytes {
+        if let RowChange::Group { group, .. } = &self.change { group.clone() } else { Bytes::new() }
     }
 
     /// Whether applying the effect searches the members of its tag.

@@ -46,7 +46,7 @@ impl Definition {
     /// The view whose documents are the rows of the groups, if these need sorting or have formulas. It has the visible
     /// rows.
     pub(crate) fn after_groups(&self) -> Result<Option<Definition>> {
-        let sorted = self.sorted_groups();
+        let sorted = self.sorted_groups().filter(|_| !self.groups_in_one_step());
         if !self.has_formulas() {
             return Ok(sorted);
         }

@@ -48,7 +48,7 @@ impl GapCause<'_> {
         let gap = Gap { source: self.source, key: clipped(&show(self.key)), why: why.to_owned() };
         let value = serde_json::to_vec(&gap).expect("a gap is plain data");
         let fits = tag.len() + 2 + rest.len() <= VIEW_KEY_BYTES_MAX;
-        fits.then(|| Contribution { tag: tag.into(), rows: vec![(rest.into(), value.into())], count: 0, sums: vec![] })
+        fits.then(|| Contribution::new(tag.into(), vec![(rest.into(), value.into())], 0, vec![]))
     }
 }
 

@@ -1,4 +1,7 @@
 //! Groups within a partition: the checks of `group_by`, and the definition that sorts the rows of the groups.
+//!
+//! A view with cuts adds up each group under a hidden tag, and sorts the groups in a second step. A view without cuts
+//! keeps them under the tag of their partition, and writes the same visible rows at once (`group_keys`).
 
 use trivet_base::types::{Error, Result};
 
@@ -14,6 +17,12 @@ impl Definition {
     /// The names of the values of `group_by` in the rows, taken from the first source.
     pub fn group_labels(&self) -> Vec<&str> {
         self.sources.iter().take(1).flat_map(|source| &source.group_by).map(|path| last_step(path)).collect()
+    }
+
+    /// Whether the view has `group_by`, but needs neither steps nor cuts. No release before feature level 6 has stored
+    /// such a definition, because these set `whole_transactions` for each one with `group_by`.
+    pub fn groups_in_one_step(&self) -> bool {
+        !self.group_labels().is_empty() && !self.has_steps()
     }
 
     /// The names of all values in the row of a group.
@@ -64,7 +73,8 @@ impl Definition {
         check_order_by(&self.order_by)
     }
 
-    /// With `group_by`: the re-keyed view whose documents are the rows of the groups. It has the visible rows.
+    /// With `group_by`: the re-keyed view whose documents are the rows of the groups. Its rows are the visible
+    /// ones, also where one step computes them.
     pub(crate) fn sorted_groups(&self) -> Option<Definition> {
         let first = self.sources.first().filter(|source| !source.group_by.is_empty())?;
 

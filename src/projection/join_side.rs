@@ -294,7 +294,7 @@ impl JoinSide {
 }
 
 fn row(tag: String, rest: Vec<u8>, value: Vec<u8>) -> Contribution {
-    Contribution { tag: tag.into(), rows: vec![(rest.into(), value.into())], count: 1, sums: Vec::new() }
+    Contribution::new(tag.into(), vec![(rest.into(), value.into())], 1, Vec::new())
 }
 
 fn too_long_key(bytes_max: usize) -> String {

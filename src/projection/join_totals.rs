@@ -49,7 +49,7 @@ impl JoinTotals {
                 findings.flaw = Some(why);
                 let mut sums = vec![Decimal::default(); self.summands.len()];
                 sums.push(counted(1));
-                return Ok(Contribution { tag: found.tag.into(), rows: Vec::new(), count: 1, sums });
+                return Ok(Contribution::new(found.tag.into(), Vec::new(), 1, sums));
             }
             Err(why) => return Err(why),
         };
@@ -70,6 +70,6 @@ impl JoinTotals {
             sums.push(share.unwrap_or_default());
         }
         sums.extend(self.side.keeps_bad.then(|| counted(has_flaw.into())));
-        Ok(Contribution { tag: found.tag.into(), rows: Vec::new(), count: 1, sums })
+        Ok(Contribution::new(found.tag.into(), Vec::new(), 1, sums))
     }
 }

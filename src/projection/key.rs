@@ -9,11 +9,15 @@
 //! {TAG}\x01pSOURCE/KEY                   a document that can become a part of a merged document
 //! {TAG}\x01nSOURCE/KEY                   the same, if a second one for the part fails the reads of the tag
 //! {TAG}\x01oSTEP:SOURCE/HASH             a document that the tag lacks, wholly or in part (see `gaps`)
+//! {TAG}:ORDER:ORDER/VALUES               the row of a group of `group_by` (see `group_keys`)
+//! {TAG}\x01gGROUP\x01…                   its totals and members, in a view without steps
 //! {\x01STEP:TAG}…                        any of these rows in a hidden step (see `steps`)
 //! ```
 //! The rows with `m`, `n` and `p` are called *members*. SOURCE and AGGREGATE are positions in the definition. `/SOURCE`
 //! is omitted if the view has only one source. ORDER is an encoded field value (see `order`). In a visible row,
-//! the last ORDER can be followed by the spellings of times (see `spelling`).
+//! the last ORDER can be followed by the spellings of times (see `spelling`). GROUP is the JSON of the values of
+//! `group_by`, encoded like a tag. All hidden rows of a tag lie before the rows of its groups, so a read of these
+//! passes no member.
 //!
 //! TAG is percent-encoded, so that it contains no braces or slashes and people can read it. KEY is the key of the
 //! source row. It is percent-encoded in visible rows only. Hidden rows must sort like the source's keys, and percent
@@ -32,6 +36,8 @@ use super::order::matching_text;
 pub const VIEW_KEY_BYTES_MAX: usize = 4_096;
 /// The byte after the braces of the tag in every hidden key, and in no visible one.
 pub const HIDDEN: u8 = 1;
+/// The byte after [`HIDDEN`] in the keys of the totals and members of one of several groups under a tag.
+const GROUP: u8 = b'g';
 /// The byte after [`HIDDEN`] in the key of a member that must be the only one of its part.
 pub const SOLE_MEMBER: u8 = b'n';
 /// The byte after [`HIDDEN`] in the key of a gap. It follows [`SOLE_MEMBER`], so that one range has both.
@@ -54,10 +60,12 @@ pub fn step_prefix(step: usize) -> String {
     format!("{}{step}:", char::from(HIDDEN))
 }
 
-/// The prefix that all hidden rows with the tag of this key share; `None` if the key does not belong to a hidden row.
+/// The prefix that all hidden rows with the tag and the group of this key share; `None` if the key does not belong to a
+/// hidden row.
 pub fn hidden_prefix(key: &[u8]) -> Option<&[u8]> {
     let close = key.iter().position(|&byte| byte == b'}')?;
-    key.get(..close + 2).filter(|prefix| close > 1 && prefix.starts_with(b"{") && prefix.ends_with(&[HIDDEN]))
+    let (_, in_group) = split_group(&key[close + 1..]);
+    (close > 1 && key.starts_with(b"{") && hides_rest(in_group)).then(|| &key[..=key.len() - in_group.len()])
 }
 
 /// The tag of the rows whose `partition_by` field is this text, or a number with this shortest form. The users 42, 42.0
@@ -131,6 +139,21 @@ pub fn split_key(row_key: &[u8]) -> Option<(&[u8], &[u8])> {
     Some((&inside[..close], &inside[close + 1..]))
 }
 
+/// The part after the tag in the key of a hidden row of a group. The empty group is the only one of its tag, and adds
+/// nothing to `rest`.
+pub fn in_group(group: &[u8], rest: Vec<u8>) -> Vec<u8> {
+    if group.is_empty() { rest } else { [&[HIDDEN, GROUP], group, &rest].concat() }
+}
+
+/// The inverse of [`in_group`].
+pub fn split_group(rest: &[u8]) -> (&[u8], &[u8]) {
+    let named = rest.strip_prefix(&[HIDDEN, GROUP]).unwrap_or_default();
+    match named.iter().position(|&byte| byte == HIDDEN) {
+        None | Some(0) => (&[], rest),
+        Some(length) => named.split_at(length),
+    }
+}
+
 /// Whether a key with this part after the tag belongs to a hidden row.
 pub fn hides_rest(rest: &[u8]) -> bool {
     rest.first() == Some(&HIDDEN)
@@ -171,6 +194,19 @@ mod tests {
         }
         assert_eq!(text_of(Scalar::Number("42")), text_of(Scalar::Text("42".into())));
         assert_eq!(text_of(Scalar::Text("".into())), None);
+    }
+
+    #[test]
+    fn the_hidden_rows_of_each_group_have_a_prefix_of_their_own() {
+        let member = [&members_of(0)[..], b"10/\x01g\x01"].concat();
+        for (group, prefix) in [(&b""[..], &b"{7}\x01"[..]), (b"null", b"{7}\x01gnull\x01")] {
+            for rest in [totals(), member.clone()] {
+                let stored = in_group(group, rest.clone());
+                assert_eq!(split_group(&stored), (group, &rest[..]));
+                assert_eq!(hidden_prefix(&under(b"7", &stored)), Some(prefix));
+            }
+        }
+        assert!(hides(b"{7}\x01g") && hides(b"{7}\x01gnull") && hides(b"{7}\x01g\x01t"));
     }
 
     #[test]

@@ -10,9 +10,9 @@
 //!
 //! A document makes one [`Contribution`] to each of its tags. With `for_each`, it has a tag for each element of a list.
 //! The order is `join`, `for_each`, `where` and the computed fields (`source_expressions`), and then the tags and rows.
-//! Joins, groups, distinct counts and `formulas` need several projectors (`steps`), and `fetch` adds fields when a row
-//! is read. Each projector counts its bad documents in a hidden group ([`Omissions`]), and records a [`Gap`] in each
-//! partition that lacks one of them.
+//! Joins, distinct counts, `formulas` and the `groups` of a view with cuts need several projectors (`steps`), and
+//! `fetch` adds fields when a row is read. Each projector counts its bad documents in a hidden group ([`Omissions`]),
+//! and records a [`Gap`] in each partition that lacks one of them.
 //!
 //! A view's `types::Edition` says whether it gives the results of SQL or those of the previous release. The definition
 //! of an even older view is still parsed, and its stored effects still apply, but compiling it fails.
@@ -46,6 +46,7 @@ mod fetch;
 mod formulas;
 mod gap_finder;
 mod gaps;
+mod group_keys;
 mod groups;
 mod join_advice;
 mod join_order;

@@ -36,6 +36,8 @@ pub struct KeyFormat {
     sources: Vec<SourceFormat>,
     /// The number of leading `order_by` fields that all sources have, in the same direction.
     common: usize,
+    /// Whether the totals and members of groups lie before the rows of a partition.
+    has_hidden_groups: bool,
 }
 
 #[derive(Debug)]
@@ -85,7 +87,7 @@ impl KeyFormat {
     /// Takes the format from a definition, for a view of the newest edition.
     pub fn of(definition: &Definition) -> KeyFormat {
         if let Some(sorted) = definition.sorted_groups() {
-            return KeyFormat::of(&sorted);
+            return KeyFormat { has_hidden_groups: definition.groups_in_one_step(), ..KeyFormat::of(&sorted) };
         }
 
         let name = |order: &OrderBy| format!("{}:", serde_json::Value::from(order.path.as_str()));
@@ -103,7 +105,14 @@ impl KeyFormat {
         };
         let common = first.iter().enumerate().take_while(is_common).count();
         let labels = definition.labels().into_iter().map(str::to_owned).collect();
-        KeyFormat { kind: definition.kind, edition: Edition::Current, labels, sources, common }
+        KeyFormat {
+            kind: definition.kind,
+            edition: Edition::Current,
+            labels,
+            sources,
+            common,
+            has_hidden_groups: false,
+        }
     }
 
     /// The format for a view of this edition.
@@ -162,7 +171,11 @@ impl KeyFormat {
             }
         }
 
-        // The hidden rows of a group follow its visible row.
+        if self.has_hidden_groups && placed.is_empty() {
+            prefix.push(':');
+        }
+
+        // The hidden rows of a partition's only group follow its visible row.
         let all = || (String::new(), if self.kind == Kind::Rekeyed { PAST } else { "\0" }.to_owned());
         let (start, end) = range.unwrap_or_else(all);
         if prefix.len() + start.len().max(end.len()) > VIEW_KEY_BYTES_MAX {

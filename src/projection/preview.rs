@@ -23,7 +23,7 @@ pub struct Preview {
 }
 
 impl Preview {
-    /// Starts without documents. Refuses a view with `join`, `fetch`, `group_by` or `count_distinct`.
+    /// Starts without documents. Refuses a view with several steps or with fetches.
     pub fn compile(definition: &Definition, edition: Edition) -> Result<Preview> {
         if definition.needs_view_sample() {
             return Err(Error::invalid("this view has several steps or fetches: use `trivet view create --dry-run`"));

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::types::{Edition, Result};
+use trivet_base::types::{Edition, Level, Result};
 
 use super::aggregates::Measure;
 use super::contribution::{Contribution, Contributor, Findings, shared_members};
@@ -13,6 +13,7 @@ use super::decimal::Decimal;
 use super::definition::{Definition, Function, Kind};
 use super::effect::{Effect, FunctionKind, GroupValue, RowChange};
 use super::gaps::{self, GapCause};
+use super::group_keys::possible_rests;
 use super::join_side::JoinSide;
 use super::join_totals::JoinTotals;
 use super::key;
@@ -80,6 +81,12 @@ impl Projector {
         zones: &Arc<TimeZones>,
         tag_prefix: String,
     ) -> Result<Projector> {
+        let shows_groups = tag_prefix.is_empty() && !definition.group_labels().is_empty();
+        if shows_groups && !edition.gives_sql_results() {
+            let feature = "views with group_by and whole_transactions = false";
+            Level::PREVIOUS.require(Level::GROUPS_WITHOUT_CUTS, feature)?;
+        }
+
         let sources = (0..definition.sources.len())
             .map(|number| Contributor::new(definition, number, edition, zones, &tag_prefix));
         let sources = sources.collect::<Result<Vec<_>>>()?;
@@ -102,8 +109,10 @@ impl Projector {
 
         // The rows of hidden groups have no labels. Their reader takes these from the tag, and their types from counts.
         let counted_fields = definition.group_labels().into_iter().filter(|_| edition.gives_sql_results());
-        let number_counts =
-            counted_fields.map(|_| GroupValue { name: String::new(), what: FunctionKind::Sum, shares_with: None });
+        let number_counts = counted_fields.map(|label| {
+            let (name, what) = if shows_groups { (label, FunctionKind::GroupLabel) } else { ("", FunctionKind::Sum) };
+            GroupValue { name: name.to_owned(), what, shares_with: None }
+        });
         let mut labels = definition.labels().into_iter().filter(|_| tag_prefix.is_empty());
         let label = labels.next().unwrap_or_default().to_owned();
         // The labels come last, because the keys of members contain the position of their aggregate.
@@ -245,8 +254,8 @@ impl Projector {
                 continue;
             }
             let sums = part.sums.iter().map(|&sum| if sign < 0 { sum.negated() } else { sum }).collect();
-            effects
-                .push(Effect { tag: part.tag.clone(), change: self.group_change(&part.tag, sign * part.count, sums) });
+            let change = self.group_change(&part.tag, part.group.clone(), sign * part.count, sums);
+            effects.push(Effect { tag: part.tag.clone(), change });
         }
         projected
     }
@@ -262,12 +271,22 @@ impl Projector {
     }
 
     /// The change that rewrites the row of an aggregate or a merged document. It adds to the totals of an aggregate.
-    pub(crate) fn group_change(&self, tag: &[u8], count: i64, sums: Vec<Decimal>) -> RowChange {
+    pub(crate) fn group_change(&self, tag: &[u8], group: Bytes, count: i64, sums: Vec<Decimal>) -> RowChange {
         match self.kind {
             _ if omissions::is_tag(tag) => omissions::group_change(count, sums),
             Kind::Merged => RowChange::Merge { parts: self.parts.clone(), has_sole_members: self.records_gaps },
-            _ => RowChange::Group { label: self.label.clone(), told: self.values.clone(), count, sums },
+            _ => RowChange::Group { group, label: self.label.clone(), told: self.values.clone(), count, sums },
         }
+    }
+
+    /// The number of values that tell the groups of one tag apart. 0 if a tag has at most one group.
+    pub(crate) fn group_fields(&self) -> usize {
+        self.values.iter().filter(|value| value.what == FunctionKind::GroupLabel).count()
+    }
+
+    /// The keys, after the tag, of which the visible row of a group has one. Its totals decide which.
+    pub(crate) fn visible_rests(&self, group: &[u8]) -> Vec<Vec<u8>> {
+        if group.is_empty() { vec![Vec::new()] } else { possible_rests(group, self.group_fields()) }
     }
 
     /// The number of sums in the totals of the group with this tag.
@@ -278,8 +297,8 @@ impl Projector {
         self.values.iter().map(|value| value.what.sums()).sum()
     }
 
-    /// The sets of members from which the row of a group shows one each: the prefix of their keys after the tag, and
-    /// whether the row shows the last member instead of the first.
+    /// The sets of members from which the row of a group shows one each: the prefix of their keys after the tag and
+    /// the group, and whether the row shows the last member instead of the first.
     pub(crate) fn member_sets(&self) -> Vec<(Vec<u8>, bool)> {
         let extremes = self.values.iter().enumerate().filter_map(|(place, value)| match value.what {
             FunctionKind::Min => Some((value.members(place), false)),
@@ -332,7 +351,7 @@ impl Projector {
         if let Some(tag) = self.omissions_tag.as_ref().filter(|_| bad.is_some() || findings.flaw.is_some()) {
             let sums = Omissions { documents: bad.is_some().into(), values: bad.is_none().into() }.sums();
             let place = parts.partition_point(|part| part.tag < *tag);
-            parts.insert(place, Contribution { tag: tag.clone(), rows: Vec::new(), count: 1, sums });
+            parts.insert(place, Contribution::new(tag.clone(), Vec::new(), 1, sums));
 
             if let ProjectorSources::Declared { sources, .. } = &self.sources
                 && let Some(finder) = sources.get(source).and_then(|source| source.gap_finder.as_ref())
@@ -346,8 +365,8 @@ impl Projector {
         Derived { parts, bad, flaw }
     }
 
-    /// The contributions of a document, one for each of its tags. Empty if it does not belong to the view. An error
-    /// says why the document is bad, without its values.
+    /// The contributions of a document, one for each of its tags and groups. Empty if it does not belong to the view.
+    /// An error says why the document is bad, without its values.
     pub fn contributions(
         &self,
         source: usize,
@@ -379,7 +398,7 @@ impl Projector {
             }
             ProjectorSources::DistinctValues(_) => {
                 let tags = findings.distinct.iter().map(|named| Bytes::from(format!("{}{named}", self.tag_prefix)));
-                tags.map(|tag| Contribution { tag, rows: Vec::new(), count: 1, sums: Vec::new() }).collect()
+                tags.map(|tag| Contribution::new(tag, Vec::new(), 1, Vec::new())).collect()
             }
             ProjectorSources::Join(sides) => sides[source].contributions(key, value, findings),
             ProjectorSources::Totals(totals) => totals.contributions(key, value, findings)?,
@@ -415,9 +434,10 @@ fn rows_of(parts: &[Contribution]) -> impl Iterator<Item = ((&Bytes, &Bytes), &B
     parts.iter().flat_map(|part| part.rows.iter().map(move |(rest, value)| ((&part.tag, rest), value)))
 }
 
-/// Whether a contribution has no equal among `others`, which are in the order of their tags.
+/// Whether a contribution has no equal among `others`, which are in the order of their tags and groups.
 fn differs(part: &Contribution, others: &[Contribution]) -> bool {
-    let Ok(place) = others.binary_search_by(|other| other.tag.cmp(&part.tag)) else { return true };
+    let found = others.binary_search_by_key(&(&part.tag, &part.group), |other| (&other.tag, &other.group));
+    let Ok(place) = found else { return true };
     let other = &others[place];
     let ignores_members = planted::is(Bug::UnmovedExtreme) && !part.sums.is_empty();
     part.count != other.count || part.sums != other.sums || (part.rows != other.rows && !ignores_members)

@@ -30,9 +30,7 @@ impl Recompute {
     /// A view without rows.
     pub fn compile(definition: &Definition, edition: Edition) -> Result<Recompute> {
         if definition.has_steps() || definition.has_formulas() {
-            return Err(Error::invalid(
-                "a view with join, group_by, count_distinct or a formula cannot be computed row by row",
-            ));
+            return Err(Error::invalid("a view with several steps cannot be computed row by row"));
         }
         let projector = Projector::compile(definition, edition)?;
         Ok(Recompute { projector, gathered: Vec::new(), rows: MemoryRows::default() })
@@ -45,20 +43,26 @@ impl Recompute {
     }
 
     fn apply_gathered(&mut self) -> Result<()> {
-        let effects = coalesce(std::mem::take(&mut self.gathered));
-        for (key, value) in apply(&effects, &self.rows)? {
-            match value {
-                Some(value) => self.rows.0.insert(key, value),
-                None => self.rows.0.remove(&key),
-            };
-        }
-        Ok(())
+        self.rows.apply(&coalesce(std::mem::take(&mut self.gathered)))
     }
 
     /// All rows by key, hidden ones included.
     pub fn rows(mut self) -> Result<BTreeMap<Bytes, Bytes>> {
         self.apply_gathered()?;
         Ok(self.rows.0)
+    }
+}
+
+impl MemoryRows {
+    /// Applies effects, and keeps the changed rows.
+    pub fn apply(&mut self, effects: &[Effect]) -> Result<()> {
+        for (key, value) in apply(effects, self)? {
+            match value {
+                Some(value) => self.0.insert(key, value),
+                None => self.0.remove(&key),
+            };
+        }
+        Ok(())
     }
 }
 

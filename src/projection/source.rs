@@ -82,11 +82,10 @@ impl Source {
         self.for_each.is_some() && !self.distinct
     }
 
-    /// Whether the tag is one field of the whole document.
+    /// Whether the tag of the visible rows is one field of the whole document.
     pub(crate) fn has_plain_tag(&self) -> bool {
         let is_computed = self.fields.contains_key(&self.partition_by);
-        let is_one_value =
-            !self.partition_by.is_empty() && self.partition_values.is_empty() && self.group_by.is_empty();
+        let is_one_value = !self.partition_by.is_empty() && self.partition_values.is_empty();
         !self.counter && !is_computed && self.for_each.is_none() && is_one_value
     }
 

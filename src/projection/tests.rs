@@ -4,6 +4,7 @@
 mod computed;
 mod conditions;
 mod golden;
+mod groups;
 mod history;
 mod lists;
 mod omissions;
@@ -510,7 +511,13 @@ fn decoding_refuses_view_row_changes_that_are_too_large() {
 fn changes_to_the_same_view_row_are_combined() {
     let group = |label: &str, count| Effect {
         tag: Bytes::from_static(b"7"),
-        change: RowChange::Group { label: label.to_owned(), told: Vec::new(), count, sums: Vec::new() },
+        change: RowChange::Group {
+            group: Bytes::new(),
+            label: label.to_owned(),
+            told: Vec::new(),
+            count,
+            sums: Vec::new(),
+        },
     };
     let row = |change| Effect { tag: Bytes::from_static(b"7"), change };
     let put = |value| row(RowChange::Put { rest: Bytes::from_static(b"/a"), value: Bytes::from_static(value) });

@@ -5,7 +5,8 @@
 //! end was in it all the time, so it has seen all its documents.
 //!
 //! Each key is computed on its own, so a window can end among the rows of one tag. The row of a group needs only its
-//! totals and the members that it shows, however many documents the group has.
+//! totals and the members that it shows, however many documents the group has. If the totals decide the key of that
+//! row (`group_keys`), the window keeps a place for each possible key.
 
 use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -44,11 +45,11 @@ impl RowSum {
     }
 }
 
-/// Whether a key belongs to a row that depends on all documents of its tag: the row of an aggregate or a merged
-/// document, or the totals. Every other row depends on one document.
+/// Whether a key shows that its row depends on all documents of a group: the row of an aggregate or a merged document,
+/// or the totals. Every other row depends on one document, except the visible rows of `group_by`.
 pub fn is_of_group(key: &[u8]) -> bool {
     let rest = key.iter().position(|&byte| byte == b'}').map(|close| &key[close + 1..]);
-    rest.is_some_and(|rest| rest.is_empty() || rest == key::totals())
+    rest.is_some_and(|rest| rest.is_empty() || key::split_group(rest).1 == key::totals())
 }
 
 /// The rows of a view from one encoded key on, as many as fit.
@@ -70,9 +71,11 @@ enum WindowRow {
     Group(Box<GroupSummary>),
 }
 
-/// What a row needs to know about all documents of its tag.
+/// What a row needs to know about all documents of its group.
 pub(crate) struct GroupSummary {
     pub tag: Bytes,
+    /// As in [`Contribution`].
+    pub group: Bytes,
     pub count: i64,
     pub sums: Vec<Decimal>,
     /// For each set of members: the key after the tag and the value of the member that the row shows. Empty for the
@@ -80,14 +83,28 @@ pub(crate) struct GroupSummary {
     pub shown: Vec<Option<(Bytes, Bytes)>>,
 }
 
+/// The keys and values of the rows that depend on all documents of a group. `None` means that the view must not have
+/// the row.
+#[derive(Default)]
+pub(crate) struct GroupRows {
+    pub visible: Option<(Bytes, Bytes)>,
+    pub totals: Option<(Bytes, Bytes)>,
+}
+
 impl GroupSummary {
-    /// Computes the visible row and the totals, sorted by key. `None` means that the view must not have the row.
-    pub fn rows(self, projector: &Projector) -> Result<Vec<(Bytes, Option<Bytes>)>> {
-        let GroupSummary { tag, count, sums, shown } = self;
+    /// Computes the rows of the group.
+    pub fn rows(self, projector: &Projector) -> Result<GroupRows> {
+        let GroupSummary { tag, group, count, sums, shown } = self;
         let members =
             MemoryRows(shown.into_iter().flatten().map(|(rest, value)| (key::under(&tag, &rest), value)).collect());
-        let change = projector.group_change(&tag, count, sums);
-        apply(&[Effect { tag, change }], &members)
+        let change = projector.group_change(&tag, group, count, sums);
+
+        let mut rows = GroupRows::default();
+        for (key, value) in apply(&[Effect { tag, change }], &members)? {
+            let row = if key::hidden_prefix(&key).is_some() { &mut rows.totals } else { &mut rows.visible };
+            *row = value.map(|value| (key, value));
+        }
+        Ok(rows)
     }
 }
 
@@ -98,7 +115,7 @@ impl WindowRow {
             WindowRow::Group(group) => {
                 let members = group.shown.iter().flatten().map(|(rest, value)| rest.len() + value.len());
                 let lists = size_of_val(&group.sums[..]) + size_of_val(&group.shown[..]);
-                size_of::<GroupSummary>() + group.tag.len() + lists + members.sum::<usize>()
+                size_of::<GroupSummary>() + group.tag.len() + group.group.len() + lists + members.sum::<usize>()
             }
         }
     }
@@ -152,16 +169,18 @@ impl Window {
         if kind == Kind::Rekeyed || part.is_gap() || !is_wanted(&key::under(&part.tag, b"")) {
             return;
         }
-        self.add_to_group(part, b"");
+        for rest in self.projector.visible_rests(&part.group) {
+            self.add_to_group(part, &rest);
+        }
         if kind == Kind::Aggregate {
-            self.add_to_group(part, &key::totals());
+            self.add_to_group(part, &key::in_group(&part.group, key::totals()));
         }
     }
 
     fn add_to_group(&mut self, part: &Contribution, rest: &[u8]) {
-        let sets = if rest.is_empty() { &self.member_sets[..] } else { &[] };
+        let sets = if key::hides_rest(rest) { &[] } else { &self.member_sets[..] };
         let offer = |(prefix, last): &(Vec<u8>, bool)| {
-            let members = part.rows.iter().filter(|(rest, _)| rest.starts_with(prefix));
+            let members = part.rows.iter().filter(|(rest, _)| key::split_group(rest).1.starts_with(prefix));
             (if *last { members.max() } else { members.min() }, *last)
         };
         let offered: Vec<_> = sets.iter().map(offer).collect();
@@ -172,7 +191,7 @@ impl Window {
                 _ => {
                     let sums = vec![Decimal::default(); part.sums.len()];
                     let shown = vec![None; offered.len()];
-                    Box::new(GroupSummary { tag: part.tag.clone(), count: 0, sums, shown })
+                    Box::new(GroupSummary { tag: part.tag.clone(), group: part.group.clone(), count: 0, sums, shown })
                 }
             };
 
@@ -215,16 +234,20 @@ impl Window {
     /// Removes the first row if it lies before this encoded key, and returns its encoded key and its value. Call this
     /// only after all documents were added.
     pub fn take_before(&mut self, before: &[u8]) -> Result<Option<(Bytes, Bytes)>> {
-        let Some(first) = self.rows.first_entry().filter(|first| &first.key()[..] < before) else { return Ok(None) };
-        let (encoded, group) = match first.remove_entry() {
-            (encoded, WindowRow::Single(value)) => return Ok(Some((encoded, value))),
-            (encoded, WindowRow::Group(group)) => (encoded, group),
-        };
+        while let Some(first) = self.rows.first_entry().filter(|first| &first.key()[..] < before) {
+            let (encoded, group) = match first.remove_entry() {
+                (encoded, WindowRow::Single(value)) => return Ok(Some((encoded, value))),
+                (encoded, WindowRow::Group(group)) => (encoded, group),
+            };
 
-        let rows = group.rows(&self.projector)?;
-        let key = self.layout.decode(&encoded)?;
-        let value = rows.into_iter().find(|(written, _)| *written == key).and_then(|(_, value)| value);
-        Ok(Some((encoded, value.expect("a group with a document has all its rows"))))
+            let GroupRows { visible, totals } = group.rows(&self.projector)?;
+            let key = self.layout.decode(&encoded)?;
+            if let Some((_, value)) = visible.into_iter().chain(totals).find(|(written, _)| *written == key) {
+                return Ok(Some((encoded, value)));
+            }
+            assert!(!is_of_group(&key), "a group with a document has all its rows");
+        }
+        Ok(None)
     }
 }
 
@@ -246,9 +269,17 @@ mod tests {
         let aggregates = "[aggregates]\nn = 'count'\nsum = 'sum(n)'\nleast = 'min(n)'\ntop = 'max(n)'\nmost = 'max(text)'\n\
                           first = 'min(list)'\nlast = 'max(list)'\n\
                           mean = 'avg(n)'";
-        let kinds = [("rekeyed", "order_by = ['-n']"), ("aggregate", aggregates), ("merged", "as = 'part'")];
+        let groups = &*format!("group_by = ['code', 'n']\n{}", aggregates.replace("\nn = 'count'", ""));
+        let kinds = [
+            ("rekeyed", "order_by = ['-n']"),
+            ("aggregate", aggregates),
+            ("aggregate", groups),
+            ("merged", "as = 'part'"),
+        ];
         for (source, (kind, rest)) in kinds.into_iter().flat_map(|kind| [(SOURCE, kind), (ELEMENTS, kind)]) {
-            let definition = Definition::parse(&format!("name = 'v'\nkind = '{kind}'\n{source}\n{rest}")).expect(kind);
+            let text = format!("name = 'v'\nkind = '{kind}'\nwhole_transactions = false\n{source}\n{rest}");
+            let definition = Definition::parse(&text).expect(kind);
+            let is_shared = |key: &[u8]| is_of_group(key) || (rest == groups && !key::hides(key));
             let projector = Projector::compile(&definition, Edition::Current).expect(kind);
             for (users, bytes_max, only_groups) in
                 [(1, 3_000, false), (9, 1, false), (9, 3_000, true), (30, 9_000, false)]
@@ -258,7 +289,9 @@ mod tests {
                     let n = number * 31 % 17;
                     let text = "x".repeat(number as usize * 13 % 90);
                     let list = [number % 2, number % 4];
-                    let document = format!(r#"{{"user":{user},"n":{n},"text":"{text}","list":{list:?}}}"#);
+                    let code = ["7", "\"7\"", "\"7\"", "null"][number as usize % 4];
+                    let document =
+                        format!(r#"{{"user":{user},"n":{n},"code":{code},"text":"{text}","list":{list:?}}}"#);
                     (format!("k{}", number * 37 % 61), document)
                 };
                 let documents: Vec<_> = (0..if source == SOURCE { 61 } else { 23 }).map(document).collect();
@@ -266,8 +299,8 @@ mod tests {
                 documents.iter().for_each(|(key, value)| model.add(0, key.as_bytes(), value.as_bytes()).expect(kind));
                 let mut expected = model.rows().expect(kind);
                 let mut expected_sum = RowSum::default();
-                expected.iter().filter(|(key, _)| !is_of_group(key)).for_each(|(key, row)| expected_sum.add(key, row));
-                expected.retain(|key, _| !only_groups || is_of_group(key));
+                expected.iter().filter(|(key, _)| !is_shared(key)).for_each(|(key, row)| expected_sum.add(key, row));
+                expected.retain(|key, _| !only_groups || is_shared(key));
 
                 let mut found = BTreeMap::new();
                 let mut sum = RowSum::default();

@@ -1,6 +1,7 @@
 //! Families and owners as an operator meets them: their refusals, and the changes that they survive.
 
-use serde_json::json;
+use serde_json::{Value, json};
+use trivet_base::types::{Lookup, Reason, Result, ScanBounds};
 
 use crate::harness::{Cluster, Node, eventually};
 use crate::mirror::pair::{Pair, Region};
@@ -63,6 +64,56 @@ async fn a_new_owner_names_its_local_views_and_can_be_removed() {
     shop.run("table alter t --no-owner").ok();
     assert_locality(&shop, "t", None, &[]);
     assert_eq!(shop.run("scan v --tag ana --count").ok().trim(), "1");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn groups_without_cuts_are_local_and_follow_their_documents() {
+    let shop = start(1).await;
+    shop.write(
+        "v.toml",
+        "name = 'v'\nkind = 'aggregate'\nshards = 2\nwhole_transactions = false\n\
+         aggregates = { orders = 'count', spent = 'sum(n)', least = 'min(n)' }\n\
+         sources = [{ table = 't', partition_by = 'order.user', group_by = ['currency'] }]\n",
+    );
+    let put = |key: &str, fields: &str| shop.run(&format!(r#"put t {key} {{"order":{{"user":"ana"}},{fields}}}"#)).ok();
+    let row = |currency: Option<&str>, orders: u32, spent: u32, least: u32| -> Value {
+        json!({"user": "ana", "currency": currency, "orders": orders, "spent": spent, "least": least})
+    };
+    let rows = async |bounds: ScanBounds| -> Result<Vec<Value>> {
+        let page = shop.client.table("v").scan(bounds).next_page().await?.expect("a page");
+        let values = page.body.rows.into_iter().filter_map(|row| row.value);
+        Ok(values.map(|value| serde_json::from_slice(&value).expect("JSON")).collect())
+    };
+    let lookup = || ScanBounds::from(Lookup::of(["ana"]));
+
+    shop.run("table create t --hash --shards 2 --owner order.user").ok();
+    put("{ana}1", r#""currency":"USD","n":5"#);
+    put("{ana}2", r#""n":7"#);
+    assert!(shop.run("view create v.toml --dry-run").ok().contains(r#""currency":"USD""#));
+    shop.run("view create v.toml --wait").ok();
+    becomes_local(&shop, "v").await;
+
+    put("foreign", r#""currency":"USD","n":2"#);
+    assert_eq!(rows(lookup()).await, Ok(vec![row(None, 1, 7, 7), row(Some("USD"), 2, 7, 2)]));
+
+    put("foreign", r#""currency":"EUR","n":2"#);
+    put("{ana}2", r#""currency":"EUR","n":7"#);
+    let moved = Ok(vec![row(Some("EUR"), 2, 9, 2), row(Some("USD"), 1, 5, 5)]);
+    assert_eq!(rows(lookup()).await, moved);
+    assert_eq!(rows(ScanBounds::Tag("ana".into())).await, moved);
+    assert_eq!(shop.run("lookup v ana --filter orders>1 --count").ok().trim(), "1");
+
+    put("bad", r#""currency":"EUR","n":"many""#);
+    assert_eq!(rows(lookup()).await.map_err(|error| error.reason), Err(Reason::ViewIncomplete));
+
+    let rebuilt = ["del t bad", "view verify v", "view rebuild v --wait"];
+    let restored = ["backup all", "view drop v", "table drop t --yes", "restore all"];
+    for lines in [&rebuilt[..], &restored] {
+        run_all(&shop, lines);
+        becomes_local(&shop, "v").await;
+        assert_eq!(rows(lookup()).await, moved);
+        shop.run("view verify v").ok();
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -29,6 +29,8 @@ impl Level {
     pub const SCAN_SNAPSHOTS: Level = Level(6);
     /// From this level on, the catalog marks the members of sets.
     pub const TABLE_SETS: Level = Level(6);
+    /// From this level on, an aggregate with `group_by` can do without cuts.
+    pub const GROUPS_WITHOUT_CUTS: Level = Level(6);
     /// The level of the previous release, and the oldest one at which this build serves.
     pub const PREVIOUS: Level = Level(5);
     /// The newest level that this build knows. New clusters begin with it.

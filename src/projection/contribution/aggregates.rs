@@ -65,7 +65,7 @@ impl Contributor {
             if let Some((order, raw)) =
                 extreme(input, path, values, matches!(function, Function::Max(_)), self.edition)?
             {
-                let members = key::members_of(shared.unwrap_or(place));
+                let members = key::in_group(&part.group, key::members_of(shared.unwrap_or(place)));
                 let number = self.number_in_keys.as_bytes();
                 let piece = input.piece.map(|piece| format!("#{piece}")).unwrap_or_default();
                 let rest = [&members[..], order.as_bytes(), piece.as_bytes(), number, b"/", input.key].concat();
@@ -75,7 +75,7 @@ impl Contributor {
             }
         }
 
-        // `steps::labels` reads these counts.
+        // These counts decide the types of the values in the row of the group (`group_keys`).
         for path in self.declared.group_by.iter().filter(|_| self.edition.gives_sql_results()) {
             let values = elements.iter().filter_map(|element| scalar_of(input.fields.raw(path, element)?));
             part.sums.push(counted(values.filter(|value| matches!(value, Scalar::Number(_))).count()));
@@ -175,7 +175,7 @@ impl Contribution {
         let mut sums = vec![Decimal::default(); sum_count];
         *sums.get_mut(parts.next()?.parse::<usize>().ok()?)? = counted(1);
         let tag = parts.next().filter(|tag| !tag.is_empty() && !tag.contains('{'))?;
-        Some(Contribution { tag: tag.to_owned().into(), rows: Vec::new(), count: 1, sums })
+        Some(Contribution::new(tag.to_owned().into(), Vec::new(), 1, sums))
     }
 }
 

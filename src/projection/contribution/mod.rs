@@ -15,6 +15,7 @@ use super::definition::{BadDocuments, Definition, Kind};
 use super::document::{Document, Scalar, scalar_of, without_mark, without_piece};
 use super::elements::{DocumentFields, Element, counter_document, counter_of};
 use super::gap_finder::GapFinder;
+use super::group_keys::visible_rest;
 use super::key::{self, VIEW_KEY_BYTES_MAX};
 use super::number_texts::unsorted_text;
 use super::order::{canonical_json, ordering, sort_value_in};
@@ -34,11 +35,13 @@ const GROUP_BYTES_MAX: usize = 1_000;
 /// An error says why a document is bad. It names fields and contains no values.
 type Result<T> = std::result::Result<T, String>;
 
-/// The contribution of one document to the rows with one tag.
+/// The contribution of one document to the rows with one tag, or to one of the groups under that tag.
 #[derive(PartialEq, Eq)]
 pub struct Contribution {
     /// The percent-encoded tag, without braces. It determines the shard of the rows.
     pub tag: Bytes,
+    /// The encoded values of `group_by`, if the tag has several groups. Otherwise empty.
+    pub(crate) group: Bytes,
     /// The rows that depend on this document alone. Each consists of the part of its key after the tag, and its value.
     pub(crate) rows: Vec<(Bytes, Bytes)>,
     /// How many documents or elements it adds to the count of a group.
@@ -86,6 +89,8 @@ pub(crate) struct Contributor {
     expressions: SourceExpressions,
     zones: Arc<TimeZones>,
     partition: Vec<TagValue>,
+    /// If the groups of `group_by` lie under the tag of their partition: the source that describes their order.
+    sorted_groups: Option<Source>,
     /// Present if the view records gaps.
     pub gap_finder: Option<GapFinder>,
 }
@@ -96,6 +101,9 @@ struct TagValue {
     /// The path that reads it.
     path: String,
 }
+
+/// The elements of a document, by their tag and their group under that tag.
+type ElementsByGroup<'a> = BTreeMap<(String, String), Vec<Element<'a>>>;
 
 /// The row whose contributions are being computed.
 struct SourceRow<'a> {
@@ -137,8 +145,10 @@ impl Contributor {
             GapFinder::new(&declared, &expressions, paths, zones, edition)
         });
 
+        let sorted_groups = definition.sorted_groups().filter(|_| tag_prefix.is_empty());
         Ok(Contributor {
             gap_finder,
+            sorted_groups: sorted_groups.and_then(|mut sorted| sorted.sources.pop()),
             number,
             number_in_keys: if definition.sources.len() > 1 { format!("/{number}") } else { String::new() },
             kind: definition.kind,
@@ -158,7 +168,7 @@ impl Contributor {
 
     /// Whether the tag is one field of the whole document, which [`Self::plain_tag`] reads.
     pub fn has_plain_tag(&self) -> bool {
-        self.declared.has_plain_tag()
+        self.declared.has_plain_tag() && (self.declared.group_by.is_empty() || self.sorted_groups.is_some())
     }
 
     /// The tag that the field `partition_by` gives, whether or not the document belongs to the view.
@@ -167,7 +177,8 @@ impl Contributor {
         Some(key::tag_of_text(&key::text_in_tag(scalar, self.edition)?))
     }
 
-    /// The contributions of a source row, in the order of their tags. Empty if it does not belong to the view.
+    /// The contributions of a source row, in the order of their tags and groups. Empty if it does not belong to the
+    /// view.
     pub fn contributions(&self, key: &[u8], value: &[u8], findings: &mut Findings) -> Result<Vec<Contribution>> {
         // A join has read a counter as a document already.
         let is_joined = !self.declared.joins.is_empty();
@@ -212,13 +223,14 @@ impl Contributor {
         }
         input.fields.computed = &computed;
 
-        let by_tag = self.elements_by_tag(&input, elements)?;
-        let mut all = Vec::with_capacity(by_tag.len());
-        for (tag, elements) in by_tag {
+        let by_group = self.elements_by_group(&input, elements)?;
+        let mut all = Vec::with_capacity(by_group.len());
+        for ((tag, group), elements) in by_group {
             let count = if self.declared.distinct { 1 } else { elements.len() as i64 };
-            let mut part = Contribution { tag: tag.into(), rows: Vec::new(), count, sums: Vec::new() };
+            let mut part =
+                Contribution { tag: tag.into(), group: group.into(), rows: Vec::new(), count, sums: Vec::new() };
             // The key of a group's hidden row of totals must not be too long either.
-            check_key(&part.tag, &key::totals())?;
+            check_key(&part.tag, &key::in_group(&part.group, key::totals()))?;
             input.fields.turn_to(elements.first());
             match self.kind {
                 Kind::Rekeyed => self.add_visible_rows(&mut part, &input, &elements)?,
@@ -233,13 +245,12 @@ impl Contributor {
         findings.flaw.take_if(|_| self.is_strict).map_or(Ok(all), Err)
     }
 
-    /// Groups elements by their tags.
-    fn elements_by_tag<'a>(
+    fn elements_by_group<'a>(
         &'a self,
         input: &SourceRow<'a>,
         elements: Vec<Element<'a>>,
-    ) -> Result<BTreeMap<String, Vec<Element<'a>>>> {
-        let mut by_tag: BTreeMap<String, Vec<Element<'a>>> = BTreeMap::new();
+    ) -> Result<ElementsByGroup<'a>> {
+        let mut by_group = ElementsByGroup::new();
         for element in elements {
             input.fields.turn_to(Some(&element));
             let values = self.partition.iter().map(|value| value.text(input, &element, self.edition));
@@ -250,21 +261,40 @@ impl Contributor {
                     continue;
                 }
             };
-            for path in &self.declared.group_by {
-                values.push(canonical_json(input.fields.scalar(path, &element)?, self.edition));
+            for (place, path) in self.declared.group_by.iter().enumerate() {
+                let value = input.fields.scalar(path, &element)?;
+                if let Some(sorted) = self.sorted_groups.as_ref().filter(|_| self.gap_finder.is_some())
+                    && let Some(why) = unsorted_text(sorted, &sorted.order_by[place], &value)
+                {
+                    input.fields.note_flaw(why);
+                }
+                values.push(canonical_json(value, self.edition));
             }
 
-            let mut tag = key::tag_of_values(&values.iter().map(|value| &**value).collect::<Vec<&str>>());
+            let values: Vec<&str> = values.iter().map(|value| &**value).collect();
+            let mut tag = key::tag_of_values(&values);
             if !self.declared.group_by.is_empty() && tag.len() > GROUP_BYTES_MAX {
                 return Err(format!("its values in partition_by and group_by have more than {GROUP_BYTES_MAX} bytes"));
             }
             tag.insert_str(0, &self.tag_prefix);
             input.fields.produce(tag.len())?;
-            by_tag.entry(tag).or_default().push(element);
+
+            let place = if self.sorted_groups.is_some() { self.tag_and_group(&values)? } else { (tag, String::new()) };
+            by_group.entry(place).or_default().push(element);
         }
 
         // An element without a partition is left out. Its document is bad if no other element has one.
-        by_tag.is_empty().then(|| input.fields.flaw()).flatten().map_or(Ok(by_tag), Err)
+        by_group.is_empty().then(|| input.fields.flaw()).flatten().map_or(Ok(by_group), Err)
+    }
+
+    /// The tag and the group for the values of `partition_by` and `group_by`. An error if these give the visible row no
+    /// key.
+    fn tag_and_group(&self, values: &[&str]) -> Result<(String, String)> {
+        let (partition, group) = values.split_at(self.partition.len());
+        let tag = key::tag_of_values(partition);
+        let rest = visible_rest(group).ok_or("a value of group_by has too many digits to order rows by it")?;
+        check_key(tag.as_bytes(), &rest)?;
+        Ok((tag, key::tag_of_values(group)))
     }
 
     /// The value of the row for these elements: for all of them with `distinct`, otherwise for the first.
@@ -336,6 +366,11 @@ impl TagValue {
 }
 
 impl Contribution {
+    /// A contribution to a tag that has at most one group.
+    pub(crate) fn new(tag: Bytes, rows: Vec<(Bytes, Bytes)>, count: i64, sums: Vec<Decimal>) -> Contribution {
+        Contribution { tag, group: Bytes::new(), rows, count, sums }
+    }
+
     fn add_row(&mut self, input: &SourceRow<'_>, rest: Vec<u8>, value: Bytes) -> Result<()> {
         check_key(&self.tag, &rest)?;
         input.fields.produce(self.tag.len() + rest.len() + value.len())?;

@@ -9,7 +9,6 @@ use trivet_base::types::{Edition, Partitioning, Result, RowPair, RowPairs, Table
 use super::plan::ViewPlan;
 use super::reader::{InputReader, Snapshots};
 use super::step::{StepInput, StepKind};
-use crate::apply::apply;
 use crate::definition::Definition;
 use crate::fetch::{Fetcher, row_too_large};
 use crate::key::hides;
@@ -65,8 +64,7 @@ impl MemoryView {
         for input in view.plan.waves().concat() {
             for (key, value) in view.documents(input)? {
                 let effects = view.plan.effects(input, &RowPair { key, old: None, new: Some(value) }).effects;
-                let changed = apply(&ViewPlan::fold(effects), &view.stored)?;
-                view.stored.0.extend(changed.into_iter().filter_map(|(key, value)| Some((key, value?))));
+                view.stored.apply(&ViewPlan::fold(effects))?;
             }
         }
         Ok(view)

@@ -1,12 +1,12 @@
 //! Turns the hidden row of a group into a document, by adding the values in its tag to its aggregates.
 //!
-//! 42 and `"42"` are one group, whose tag has the number. So the row counts the documents that write each value as a
-//! number. Without any, the document gets the text, and a field that holds only texts keeps its type.
+//! The row ends with the counts that decide whether a value is a number or a text (`group_keys`).
 
 use bytes::Bytes;
 use trivet_base::types::RowPair;
 
 use crate::document::push_text;
+use crate::group_keys::show_as_text;
 use crate::key::values_of_tag;
 
 /// Begins each count of numbers. These are the last fields of a row, and have no name.
@@ -51,8 +51,8 @@ impl<'a> GroupLabels<'a> {
         for value in values.iter_mut().skip(self.partition_values).rev().filter(|_| self.counts_numbers) {
             let (others, numbers) = aggregates.rsplit_once(COUNT_START).unwrap_or((aggregates, ""));
             aggregates = others;
-            if numbers == "0" && value.starts_with(|sign: char| sign == '-' || sign.is_ascii_digit()) {
-                *value = format!("\"{value}\"");
+            if numbers == "0" {
+                show_as_text(value);
             }
         }
 

@@ -30,6 +30,23 @@ least = "min(n)"
 state = "max(state)"
 "#;
 
+const BY_STATE: &str = r#"
+name = "by_state"
+kind = "aggregate"
+whole_transactions = false
+[[sources]]
+table = "orders"
+partition_by = "user"
+group_by = ["state"]
+[[sources]]
+table = "returns"
+partition_by = "user"
+group_by = ["state"]
+[aggregates]
+orders = "count"
+least = "min(n)"
+"#;
+
 const PARTS: &str = r#"
 name = "parts"
 kind = "merged"
@@ -110,6 +127,22 @@ fn groups(base: &Base) -> Vec<(String, String)> {
         (format!("{{{tag}}}"), format!(r#"{{"user":"{plain}",{expected}}}"#))
     };
     by_tag(base, |source, order| source == 1 || !order.test).into_iter().map(row).collect()
+}
+
+/// The values of the rows, in the order that the view must have.
+fn by_state(base: &Base) -> Vec<String> {
+    let mut all = Vec::new();
+    for (tag, orders) in by_tag(base, |_, _| true) {
+        let mut states: BTreeMap<Option<&str>, Vec<Option<i64>>> = BTreeMap::new();
+        orders.iter().for_each(|(.., order)| states.entry(order.state).or_default().push(order.n));
+
+        let user = tag.replace("%2F", "/").replace("%7B", "{").replace("%7D", "}");
+        for (state, numbers) in states {
+            let (orders, least) = (numbers.len(), numbers.iter().flatten().min());
+            all.push(serde_json::json!({"user": user, "state": state, "orders": orders, "least": least}).to_string());
+        }
+    }
+    all
 }
 
 fn parts(base: &Base) -> Vec<(String, String)> {
@@ -195,7 +228,7 @@ proptest! {
             prop::sample::select(vec![After::Gathers, After::Gathers, After::TakesIn, After::FoldsAndTakesIn]),
         ), 1..70),
     ) {
-        for text in [GROUPS, PARTS, SORTED] {
+        for text in [GROUPS, BY_STATE, PARTS, SORTED] {
             let definition = Definition::parse(text).expect("it is one");
             let projector = Projector::compile(&definition, Edition::Current).expect("it is one");
             let (mut base, mut stored, mut view) = (Base::new(), BTreeMap::new(), Stored::default());
@@ -219,6 +252,10 @@ proptest! {
             take_in(&mut view, gathered);
             match text {
                 GROUPS => prop_assert_eq!(view.shown(), groups(&base)),
+                BY_STATE => {
+                    let rows: Vec<String> = view.shown().into_iter().map(|(_, row)| row).collect();
+                    prop_assert_eq!(rows, by_state(&base));
+                }
                 PARTS => prop_assert_eq!(view.shown(), parts(&base)),
                 _ => {
                     let of_first = view.shown().into_iter().filter(|(key, _)| key.contains("/0/"));

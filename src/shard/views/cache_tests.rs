@@ -14,6 +14,10 @@ const TABLE: TableId = TableId(7);
 const STATS: &str = r#"{"name":"stats","kind":"aggregate","sources":[{"table":"t","partition_by":"u"}],
     "aggregates":{"n":"count","sum":"sum(a)","least":"min(a)","most":"max(a)"}}"#;
 
+const GROUPS: &str = r#"{"name":"stats","kind":"aggregate","whole_transactions":false,
+    "sources":[{"table":"t","partition_by":[],"group_by":["u"]}],
+    "aggregates":{"n":"count","sum":"sum(a)","least":"min(a)","most":"max(a)"}}"#;
+
 /// How the effects of some changes reach the rows.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Way {
@@ -71,12 +75,13 @@ proptest! {
 
     #[test]
     fn cached_groups_change_no_version(
+        definition in prop::sample::select(vec![STATS, GROUPS]),
         steps in prop::collection::vec(
             (prop::collection::vec((0..14_u8, prop::option::weighted(0.7, (0..2_u8, 0..9_u8, any::<bool>()))), 1..5), way()),
             1..60,
         ),
     ) {
-        let definition = Definition::parse(STATS).expect("a definition");
+        let definition = Definition::parse(definition).expect("a definition");
         let projector = Projector::compile(&definition, Edition::Current).expect("a definition");
         let storage = Memory::new().expect("a temporary directory");
         let (start, end) = layout(TABLE).table_range();

@@ -1,7 +1,7 @@
 //! Applies a view update: moves the watermark, and writes the rows that the effects change.
 //!
 //! A group needs its totals, and a member for each minimum and maximum. Every seek in the storage costs as much as many
-//! steps, and most groups are small. So one scan reads all hidden rows of a tag. Only the rows of a large group are read
+//! steps, and most groups are small. So one scan reads all hidden rows of a group. Only those of a large group are read
 //! one by one. Both ways give the same rows, so the effect of a log entry does not depend on the way.
 //!
 //! The group cache (`groups`) answers most of these reads. If it lacks only a member, one seek finds that member.
@@ -23,7 +23,7 @@ use crate::applying::scratch::Scratch;
 use crate::faults;
 use crate::state::State;
 
-/// Limits on the hidden rows of a tag that are read together. For a larger group, this scan is wasted.
+/// Limits on the hidden rows of a group that are read together. For a larger group, this scan is wasted.
 const HIDDEN_MAX: ScanLimits = ScanLimits { rows_max: 24, bytes_max: 64 << 10, count_only: false };
 
 impl ViewUpdate {
@@ -137,7 +137,7 @@ struct StoredViewRows<'a, 'b> {
     horizon: Timestamp,
     scratch: RefCell<&'a mut Scratch<'b>>,
     failed: RefCell<Option<storage::Error>>,
-    /// Whether to read the hidden rows of a tag together. The totals alone cost less with a lookup of their key.
+    /// Whether to read the hidden rows of a group together. The totals alone cost less with a lookup of their key.
     together: bool,
     /// Whether the update merges documents. These have no totals, so the search for a member starts the scan.
     merges: bool,
@@ -146,7 +146,7 @@ struct StoredViewRows<'a, 'b> {
     gap_slots: Cell<GapSlots>,
 }
 
-/// The hidden rows of the tag that was read last.
+/// The hidden rows of the group that was read last.
 #[derive(Default)]
 struct HiddenRows {
     prefix: Vec<u8>,
@@ -177,7 +177,7 @@ impl<'a, 'b> StoredViewRows<'a, 'b> {
         })
     }
 
-    /// All hidden rows with the tag of this key, by encoded key. `None` if they must be read one by one, or if
+    /// All hidden rows in the group of this key, by encoded key. `None` if they must be read one by one, or if
     /// they are not read yet and `may_scan` is false.
     fn hidden_beside(&self, key: &[u8], may_scan: bool) -> Result<Option<Ref<'_, BTreeMap<Bytes, Bytes>>>> {
         let Some(prefix) = projection::hidden_prefix(key) else { return Ok(None) };
@@ -257,6 +257,9 @@ mod tests {
     const TABLE: TableId = TableId(7);
     const STATS: &str = r#"{"name":"stats","kind":"aggregate","sources":[{"table":"t","partition_by":"u"}],
         "aggregates":{"n":"count","least":"min(a)","most":"max(a)"}}"#;
+    const GROUPS: &str = r#"{"name":"stats","kind":"aggregate","whole_transactions":false,
+        "sources":[{"table":"t","partition_by":[],"group_by":["u"]}],
+        "aggregates":{"n":"count","least":"min(a)","most":"max(a)"}}"#;
 
     /// Counts the reads of an engine.
     struct Counting(Arc<dyn Engine>, AtomicUsize);
@@ -327,6 +330,22 @@ mod tests {
             .collect();
         // A large group takes the scan, and one read each for the totals, the minimum and the maximum.
         assert_eq!((reads[0], reads[5], reads[29]), (1, 1, 4));
+    }
+
+    #[test]
+    fn a_small_group_costs_one_read_beside_a_large_group_of_its_tag() {
+        let definition = Definition::parse(GROUPS).expect("a definition");
+        let projector = Projector::compile(&definition, Edition::Current).expect("a definition");
+        let storage = Counting::new();
+        let groups = Groups::default();
+        let reads = |number: u8, group: u8| {
+            let document = format!(r#"{{"u":{group},"a":2}}"#);
+            let effects = projector.effects(0, &[number], None, Some(document.as_bytes())).effects;
+            storage.store(&apply(&mut Scratch::new(&storage), &groups, effects, number.into()));
+            storage.1.swap(0, Ordering::Relaxed)
+        };
+        assert_eq!((1..=30).map(|number| reads(number, 1)).sum::<usize>(), 1);
+        assert_eq!([reads(31, 10), reads(32, 1), reads(33, 10)], [1, 0, 0]);
     }
 
     #[test]
