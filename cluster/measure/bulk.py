@@ -43,7 +43,7 @@ def import_orders(store: Store, count: int) -> Sample:
     chance = random.Random(seed)
     users = max(1, count // ORDERS_OF_USER)
     lines = (paid_order(seed * count + at, users, chance) for at in range(count))
-    return Sample(count, store.import_lines(SHIPPED_TABLE, "{order_id}", lines))
+    return Sample(count, store.import_orders(lines))
 
 
 def drop_views(store: Store) -> None:

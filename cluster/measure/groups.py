@@ -97,7 +97,7 @@ class Groups:
         for name, text, figure, bound in (
             ("mixed", "processor time of an order with four mixed views", "cpu_us", {"most": goals.MIXED_CPU_RATIO}),
             ("rekeyed", "new orders with four rekeyed views", "rate", {"least": goals.REKEYED_RATIO}),
-            ("status", "processor time of a change of status with the views of `order setup`", "cpu_us", {}),
+            ("status", "processor time of a change of status with a list and totals by user", "cpu_us", {}),
         ):
             # In a shared cluster, the writes without views would pay for flushing and compacting the rows of views.
             with (stores.trivet("trivet", self.binary, self.base) as store,

@@ -54,16 +54,8 @@ class Orders(Workload):
 
 
 @dataclasses.dataclass(frozen=True)
-class StatusChanges(Workload):
+class StatusChanges(Orders):
     """Imports existing orders again with another `status`."""
-
-    def tables(self) -> list[str]:
-        return [self.table, *(SHIPPED_VIEWS if self.table == SHIPPED_TABLE else ())]
-
-    def create(self, store: Store) -> None:
-        super().create(store)
-        if self.table == SHIPPED_TABLE and store.first_time("order setup"):
-            store.cluster.trivet("order", "setup")
 
     def fill(self, store: Store) -> None:
         if store.first_time("import", self.table):
@@ -105,6 +97,6 @@ def workloads(keys: int) -> dict[str, Workload]:
         "mixed-plain": Orders("order, no views", keys, table="plain"),
         "rekeyed": Orders("new order, four rekeyed views", NEW_KEYS, views.FOUR_REKEYED, table="rekeyed"),
         "rekeyed-plain": Orders("new order, no views", NEW_KEYS, table="plain_new"),
-        "status": StatusChanges("change of status, views of `order setup`", keys, table=SHIPPED_TABLE),
+        "status": StatusChanges("change of status, a list and totals by user", keys, ("newest", "extremes"), table="status"),
         "status-plain": StatusChanges("change of status, no views", keys, table="plain_status"),
     }

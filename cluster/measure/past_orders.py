@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from . import views
 from .order_service import OrderService
-from .orders import SHIPPED_TABLE, SHIPPED_VIEWS
+from .orders import SHIPPED_VIEWS
 from .tables import progress
 
 ID_DIGITS = "0123456789abcdefghjkmnpqrstvwxyz"
@@ -56,7 +56,7 @@ def load(service: OrderService, orders: int) -> None:
     lines = order_lines(orders, service.users)
     began = time.monotonic()
     for first in range(0, orders, BATCH_ORDERS):
-        store.import_lines(SHIPPED_TABLE, "{order_id}", itertools.islice(lines, BATCH_ORDERS))
+        store.import_orders(itertools.islice(lines, BATCH_ORDERS))
         views.catch_up(store, views.shard_counts(store, SHIPPED_VIEWS))
         progress(f"loaded {min(orders, first + BATCH_ORDERS):,} of {orders:,} orders in {time.monotonic() - began:.0f} s")
     service.expected.add("job", range(orders))

@@ -49,6 +49,14 @@ class Store:
 
     def import_lines(self, table: str, key: str, lines: Iterable[str]) -> float:
         """Imports JSON lines, and returns the seconds of `trivet import`."""
+        return self.run_import(["import", table, "--key", key], "rows", lines)
+
+    def import_orders(self, lines: Iterable[str]) -> float:
+        """Imports new orders, and returns the seconds of `trivet order import`."""
+        return self.run_import(["order", "import"], "imported", lines)
+
+    def run_import(self, command: list[str], counted: str, lines: Iterable[str]) -> float:
+        """`counted` is the field of the command's report that must equal the number of lines."""
         with tempfile.NamedTemporaryFile("w", prefix="trivet-rows-", suffix=".jsonl") as file:
             written = 0
             for line in lines:
@@ -57,7 +65,7 @@ class Store:
             file.flush()
 
             began = time.monotonic()
-            rows = self.cluster.trivet("import", table, file.name, "--key", key, *DEADLINE)["rows"]
+            rows = self.cluster.trivet(*command, file.name, *DEADLINE)[counted]
             seconds = time.monotonic() - began
 
         if rows != written:

@@ -10,9 +10,7 @@ from collections.abc import Mapping, Sequence
 from .stores import DEADLINE, Store
 
 FIELDS = ["order_id", "business_key", "user_id", "status", "amount", "items", "created_ms", "updated_ms"]
-# The filters of the views of `trivet order setup`.
-IS_ORDER = "!key.startsWith('{')"
-IS_SALE = f"{IS_ORDER} && doc.status != 'cancelled' && doc.status != 'refunded'"
+IS_SALE = "doc.status != 'cancelled' && doc.status != 'refunded'"
 # The fields for `partition_by` and `order_by`.
 REKEYED = {"newest": ("user_id", "-created_ms"), "largest": ("user_id", "-amount"),
            "updated": ("user_id", "-updated_ms"), "by_cart": ("business_key", "-created_ms")}
@@ -29,7 +27,7 @@ def create(store: Store, table: str, view: str, shards: int, **settings: object)
     definition: dict[str, object] = {"name": f"{table}_{view}", "shards": shards, "whole_transactions": False, **settings}
     if view in REKEYED:
         partition, order = REKEYED[view]
-        source = {"where": IS_ORDER, "partition_by": partition, "order_by": [order], "include": FIELDS}
+        source = {"partition_by": partition, "order_by": [order], "include": FIELDS}
         definition.update(kind="rekeyed")
     else:
         source = {"where": IS_SALE, "partition_by": "user_id"}

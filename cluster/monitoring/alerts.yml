@@ -190,8 +190,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The data has gone back in time, so the older timeouts of checkouts wait."
-          remedy: "List their unpaid orders with `trivet order expire --release --dry-run`. Enter the payments that the cluster has lost, then run `trivet order expire --release`."
+          summary: "Older timeouts of checkouts are held, because their orders may have been paid."
+          remedy: "List their unpaid orders with `trivet order expire --release --dry-run`. Move those that were paid to `paid`, then run `trivet order expire --release`."
 
       - alert: TrivetViewLags
         expr: max by (job, code) (trivet_problems{code="VIEW_LAGS"}) > 0

@@ -19,7 +19,8 @@ pub mod orders {
         Amount, ArchiveParams, Archived, Change, CheckedOut, Checkout, CheckoutJob, Created, CurrencyTotals,
         EraseParams, Erased, Expired, Found, Item, ListParams, Listed, ListedOrder, Move, Moved, NewOrder, Order,
         OrderPage, Orders, OwnFields, PageParams, Product, ReadParams, Selection, Status, Step, StepRule, Steps,
-        Submission, Totals, TransitionParams, Update, UpdateJob, Updated, UserStats, key_for, new_request_id,
+        Submission, Totals, TotalsParams, TransitionParams, Update, UpdateJob, Updated, UserStats, key_for,
+        new_request_id,
     };
 
     /// Creates the tables and views of orders.

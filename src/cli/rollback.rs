@@ -6,8 +6,9 @@ use trivet_base::access::{Keys, Need, Right};
 use trivet_base::runtime::Clock;
 use trivet_base::types::{Answer, ReadLevel, Reason, Row, ScanBounds, Timestamp, Versioned};
 use trivet_client::leftovers::is_staging;
+use trivet_client::orders::Orders;
 use trivet_client::orders::schema::{ORDERS, TIMEOUTS_TABLE};
-use trivet_client::orders::{Orders, TimeoutHold};
+use trivet_client::queue;
 use trivet_client::{Client, Difference, Rollback, RollbackReport, Table};
 
 use super::data::VALUE_WIDTH;
@@ -118,10 +119,9 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     // The rollback of one order is a decision about that order. That of many undoes payments which nobody has looked at.
     let holds_timeouts = |table: &str| args.tag.is_none() && [ORDERS, TIMEOUTS_TABLE].contains(&table);
     let mut prepared = Vec::new();
-    for (table, mut rollback) in rollbacks {
-        if holds_timeouts(table) {
-            let args = Args { table: table.to_owned(), ..args.clone() };
-            rollback = hold_timeouts(rollback, bounds.clone(), &args, &client).await?;
+    for (table, (name, mut rollback)) in tables.iter().zip(rollbacks) {
+        if holds_timeouts(name) {
+            rollback = hold_timeouts(rollback, table, bounds.clone(), &args, &client).await?;
         }
         prepared.push(rollback);
     }
@@ -196,8 +196,7 @@ async fn loss(table: &Table, bounds: &ScanBounds, to: Timestamp) -> Ended<Option
 
 /// Gives held timeouts to the checkouts that the rollback has left without one, and says how to release them.
 async fn add_missing_timeouts(client: &Client) -> Ended<()> {
-    let orders = Orders::new(client.clone());
-    if let Err(error) = TimeoutHold::new(&orders)?.add_missing().await {
+    if let Err(error) = Orders::new(client.clone()).add_missing_timeouts().await {
         eprintln!(
             "warning: unpaid checkouts may lack their timeouts until you run `trivet order expire --release`: {error}"
         );
@@ -209,14 +208,19 @@ async fn add_missing_timeouts(client: &Client) -> Ended<()> {
 }
 
 /// Holds the timeouts of checkouts, and returns the rollback that leaves them held.
-async fn hold_timeouts(planned: Rollback, bounds: ScanBounds, args: &Args, client: &Client) -> Ended<Rollback> {
+async fn hold_timeouts(
+    planned: Rollback,
+    table: &Table,
+    bounds: ScanBounds,
+    args: &Args,
+    client: &Client,
+) -> Ended<Rollback> {
     let orders = Orders::new(client.clone());
-    let hold = TimeoutHold::new(&orders)?;
-    if args.table == TIMEOUTS_TABLE {
-        return Ok(hold.plan_rollback(bounds, args.to).await?);
+    if table.name() == TIMEOUTS_TABLE {
+        return Ok(without_new_timeouts(&orders, table, bounds, args.to).await?);
     }
 
-    match hold.hold_all().await {
+    match orders.hold_timeouts().await {
         Err(error) if error.reason == Reason::PermissionDenied => {
             let loss = format!("timeouts can cancel the orders whose payments this rollback undoes ({error})");
             losses::confirm([loss], args.yes)?;
@@ -224,6 +228,30 @@ async fn hold_timeouts(planned: Rollback, bounds: ScanBounds, args: &Args, clien
         held => held?,
     }
     Ok(planned)
+}
+
+/// Prepares the rollback of many keys of the timeouts' own table. The timeouts that it brings back are held at once, and it
+/// ends no hold.
+async fn without_new_timeouts(
+    orders: &Orders,
+    table: &Table,
+    bounds: ScanBounds,
+    to: Timestamp,
+) -> trivet_base::types::Result<Rollback> {
+    let mut preview = table.plan_rollback(bounds.clone(), to).await?;
+    orders.hold_timeouts().await?;
+
+    while let Some(Difference { key, then, .. }) = preview.next_difference().await? {
+        if let Some(held) = queue::held_key(&key).filter(|_| then.is_some()) {
+            table.put(held, Bytes::new()).await?;
+        }
+    }
+
+    let lets_run = |difference: &Difference| match difference.then {
+        Some(_) => queue::held_key(&difference.key).is_some(),
+        None => queue::is_held_key(&difference.key),
+    };
+    Ok(table.plan_rollback(bounds, to).await?.leaving_out(lets_run))
 }
 
 async fn one_key(table: &Table, key: Bytes, args: &Args, global: &Global) -> Ended {

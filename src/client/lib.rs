@@ -42,7 +42,8 @@
 //! | `admin`, `definitions` | the administrative operations of [`Admin`] |
 //! | `routing` | the cluster map, the choice of a node, retries, and the rules of operators |
 //! | `channel` | the connection to one node, with its pipelined stream |
-//! | [`orders`], [`queue`] | two applications that are built on the client |
+//! | [`orders`] | the calls of the service of orders, which the nodes run |
+//! | [`queue`] | job queues and leases, which are built on the client |
 //!
 //! Not supported: hedged reads.
 
@@ -93,6 +94,8 @@ pub(crate) use channel::fake;
 pub use channel::{Caller, Connection};
 pub use decided::Decided;
 pub use options::{Options, ReadFrom};
+#[doc(hidden)]
+pub use routing::own_node::{OwnCall, OwnNode, ServiceWork};
 pub use session::Session;
 pub use table::Table;
 pub use table::edits::{Counter, Refreshed};
@@ -150,7 +153,7 @@ impl Client {
         let deadline = clock.now() + timeout.min(TIMEOUT_MAX);
         let credentials = Credentials::new(options.tls.clone(), options.token.clone())?;
         let topologies = Topologies::connect(endpoints, credentials, clock.clone(), deadline).await?;
-        Ok(Client { core: Arc::new(Core::new(topologies, options, clock)), origin: CallOrigin::default() })
+        Ok(Client { core: Arc::new(Core::new(topologies, options, clock, None)), origin: CallOrigin::default() })
     }
 
     /// Returns a handle to the data of a table. If the table does not exist, the first request through the handle
@@ -226,7 +229,8 @@ impl Client {
     }
 
     /// Returns a client with this class and user, where this one has none.
-    pub(crate) fn with_defaults(&self, class: Class, user: &str) -> Client {
+    #[doc(hidden)]
+    pub fn with_defaults(&self, class: Class, user: &str) -> Client {
         let mut origin = self.origin.clone();
         origin.class.get_or_insert(class);
         origin.user.get_or_insert_with(|| user.into());

@@ -16,6 +16,10 @@ pub(super) struct CallOrigin {
     pub(super) user: Option<Arc<str>>,
     /// In the client of a node: the address of the node's caller.
     pub(super) address: Option<IpAddr>,
+    /// In the client of a node: set if a service makes the calls for its own tables.
+    pub(super) service: Option<crate::ServiceWork>,
+    /// In the client of a node: the end of the call that these calls serve.
+    pub(super) until: Option<trivet_base::runtime::Instant>,
     /// The span within which the calls are made.
     pub(super) trace: Option<TraceParent>,
     /// The timeout that replaces those of the client's options.

@@ -646,36 +646,6 @@ async fn reads_that_any_replica_may_answer_are_spread_over_all_replicas() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_client_of_a_node_reads_its_own_replica_while_that_is_fresh_enough() {
-    let nodes = [willing(1), willing(2), willing(3)];
-    let all = [&nodes[0], &nodes[1], &nodes[2]];
-    set_topology(&all, &one_shard(&all));
-    let client = connect(&all).await;
-
-    // The own replica answers six reads, and is too stale afterwards.
-    let served = AtomicUsize::new(0);
-    client.run_inside(
-        NodeId(2),
-        Arc::new(move |_| {
-            let value = Answer { header: Header { role: Role::Follower, ..header(2, 1) }, body: None };
-            let result = match served.fetch_add(1, Ordering::Relaxed) {
-                0..6 => Ok(Response::Values(vec![value])),
-                _ => Err(Error::new(Reason::TooStale, "the replica lags")),
-            };
-            Box::pin(std::future::ready(trivet_wire::answer(0, true, result)))
-        }),
-    );
-
-    let recent = ReadLevel::MaxAge(Duration::from_secs(1));
-    for (level, node) in [(ReadLevel::Linearizable, 1), (ReadLevel::Any, 2), (recent, 2), (recent, 1)] {
-        for _ in 0..3 {
-            let answer = client.table("t").get_with("k", level).await.expect("answered");
-            assert_eq!(answer.header.node, NodeId(node), "{level:?}");
-        }
-    }
-}
-
-#[tokio::test(start_paused = true)]
 async fn a_read_moves_to_the_leader_if_the_replica_is_too_stale() {
     let stale = || FakeNode::start(|_| fail(Reason::TooStale));
     let nodes = [willing(1), stale(), stale()];

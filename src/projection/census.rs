@@ -107,11 +107,6 @@ impl Surveyor {
         let parts = self.projector.examine(self.source, key, value, &mut findings);
         census.remarks.extend(findings.into_remark(&self.table));
 
-        if self.table == "orders" && is_row_of_order_service(key) && !parts.as_ref().is_ok_and(Vec::is_empty) {
-            let remark = "the table orders also has rows that are no orders: add where = \"!key.startsWith('{')\"";
-            census.remarks.insert(remark.to_owned());
-        }
-
         match parts {
             Ok(parts) => {
                 census.belonging += u64::from(!parts.is_empty());
@@ -150,11 +145,6 @@ impl Surveyor {
     pub fn census(self) -> Census {
         self.census
     }
-}
-
-/// Whether this is one of the rows that the order service keeps beside its orders.
-fn is_row_of_order_service(key: &[u8]) -> bool {
-    key.starts_with(b"{/shop}/") || [&b"}/taken"[..], b"}/archived"].iter().any(|end| key.ends_with(end))
 }
 
 /// Remembers the paths of fields, also in the first element of the list in `for_each`.

@@ -59,6 +59,6 @@ pub(crate) fn is_tag(tag: &[u8]) -> bool {
 /// The change that adds to the counts.
 pub(crate) fn group_change(count: i64, sums: Vec<Decimal>) -> RowChange {
     let value = |name: &str| GroupValue { name: name.to_owned(), what: FunctionKind::Sum, shares_with: None };
-    let told = vec![value("documents"), value("values")];
-    RowChange::Group { group: Bytes::new(), label: String::new(), told, count, sums }
+    let values = vec![value("documents"), value("values")];
+    RowChange::Group { group: Bytes::new(), label: String::new(), told: values, count, sums }
 }

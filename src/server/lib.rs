@@ -19,6 +19,9 @@
 //!
 //! This module does not restart a node after a failure. The service manager that started the process does that.
 
+// The compiler proves that the nested futures of the calls of orders are `Send`.
+#![recursion_limit = "256"]
+
 pub mod console;
 pub mod ops;
 pub mod rest;

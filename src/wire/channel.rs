@@ -79,7 +79,7 @@ pub struct Channel {
 enum Transport {
     /// Over TCP.
     Tcp(tonic::transport::Channel),
-    /// In a simulation.
+    /// In a simulation, or within a node.
     Simulated(Simulated),
 }
 
@@ -197,6 +197,13 @@ fn over_tcp(
 impl std::fmt::Debug for Channel {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Channel").field("meant", &self.meant).finish_non_exhaustive()
+    }
+}
+
+impl From<Simulated> for Channel {
+    /// A channel to services in this process.
+    fn from(services: Simulated) -> Channel {
+        Channel { transport: Transport::Simulated(services), meant: Meant::default(), token: None }
     }
 }
 

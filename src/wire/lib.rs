@@ -27,11 +27,10 @@ mod feed;
 mod filter;
 mod lookup;
 mod names;
-pub mod order_page;
+pub mod orders;
 pub mod pem;
 mod pipeline;
 mod questions;
-mod responses;
 pub mod tls;
 pub mod unary;
 pub mod version;
@@ -52,8 +51,7 @@ pub const REVISION_HEADER: &str = "trivet-revision";
 pub const UNOPTIMISED_HEADER: &str = "trivet-unoptimised";
 
 pub use pipeline::{IncomingCall, answer, call, decode_answer, encode_call, encode_timeout, waits_for_changes};
-pub use questions::{Question, max_source_age, read_level};
-pub use responses::Responds;
+pub use questions::{Question, encode_level, max_source_age, read_level};
 pub use tls::{AccessToken, Credentials, Tls};
 pub use writes::{encode_field_test, name_failed_operation};
 

@@ -90,6 +90,7 @@ pub fn call(call: v1::Call, limits: &Limits) -> IncomingCall {
         Some(call::Call::History(question)) => question.decode(limits),
         Some(call::Call::BatchGet(question)) => question.decode(limits),
         Some(call::Call::Changes(question)) => question.decode(limits),
+        Some(call::Call::Service(_)) => Err(Error::invalid("the call of a service is no request for rows")),
         None => Err(Error::invalid("the call has no request, or one this server does not know")),
     };
 
@@ -196,7 +197,9 @@ pub fn decode_answer(answer: v1::Answer, write: bool) -> Result<Response> {
         Some(answer::Answer::NeededBytes(_)) => {
             Err(Error::internal("the node asks for memory, but the call set no limit"))
         }
-        None => Err(Error::internal("the response is empty, or one this client does not know")),
+        Some(answer::Answer::Service(_)) | None => {
+            Err(Error::internal("the response is empty, or one this client does not know"))
+        }
     }
 }
 

@@ -229,7 +229,8 @@ pub fn read_level(level: Option<v1::ReadLevel>) -> Result<ReadLevel> {
     }
 }
 
-pub(super) fn encode_level(level: ReadLevel, any_replica: bool) -> Option<v1::ReadLevel> {
+#[doc(hidden)]
+pub fn encode_level(level: ReadLevel, any_replica: bool) -> Option<v1::ReadLevel> {
     let level = match level {
         // The default level is omitted to keep the message short.
         ReadLevel::Linearizable if !any_replica => return None,

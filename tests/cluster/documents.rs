@@ -109,7 +109,7 @@ async fn bad_documents_are_reported_when_a_view_is_created_described_and_listed(
             ("a", r#"{"user":1,"price":12}"#),
             ("b", r#"{"user":null,"price":12}"#),
             ("c", r#"{"price":12}"#),
-            ("d", r#"{"user":1,"price":"12,50"}"#),
+            ("d", r#"{"user":1,"price":"twelve"}"#),
             ("e", r#"{"user":1}"#),
         ],
     )

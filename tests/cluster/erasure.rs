@@ -16,10 +16,11 @@ const ADDRESS: &str = "aJ3vR8nY5cHd6W";
 /// The address of another customer.
 const OTHER_ADDRESS: &str = "bF1sG0tX7eMk2V";
 
-const TABLES: [&str; 6] = ["orders", "order_keys", "orders_archive", "orders_by_user", "user_stats", "by_address"];
+/// The tables that name the customer. `order_keys` has only digests.
+const TABLES: [&str; 5] = ["orders", "orders_archive", "orders_by_user", "user_stats", "by_address"];
 /// A view of the shop, with the address in its keys.
 const VIEW: &str = "name = 'by_address'\nkind = 'rekeyed'\n\n[[sources]]\ntable = 'orders'\n\
-                    where = \"!key.startsWith('{') && has(doc.address)\"\npartition_by = 'address'\n";
+                    where = \"!has(doc.trivet_archived) && has(doc.address)\"\npartition_by = 'address'\n";
 /// This read also returns versions from before the history window, as long as the files have them.
 const ALL_STORED_VERSIONS: &str = "watch orders_archive --after 0 --limit 1 -o json";
 
@@ -61,7 +62,10 @@ fn place_orders(cluster: &Cluster) -> Vec<String> {
     assert!(run(cluster, "scan orders_archive --full").ok().contains(&archived));
 
     // The outcome of an unmet condition contains the row.
-    assert_eq!(run(cluster, &format!("cas orders {updated} --absent {{}}")).code, 3);
+    let file = cluster.root().join("transaction.jsonl");
+    let condition = format!(r#"{{"table":"orders","if":"{updated}","absent":true}}"#);
+    std::fs::write(&file, condition + "\n" + r#"{"table":"product_stock","increment":"tea","by":1}"#).expect("written");
+    assert_eq!(run(cluster, &format!("transact {}", file.display())).code, 3);
     run(cluster, &format!("order create --user other --key k-4 --amount 1 --field address={OTHER_ADDRESS}")).ok();
     vec![updated, bought, archived]
 }

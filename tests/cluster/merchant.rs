@@ -8,10 +8,12 @@ use trivet_base::types::{ReadLevel, Reason};
 use trivet_client::Client;
 use trivet_client::orders::schema::{INDEX_BY_STATUS, INDEX_BY_TIME, SetUp};
 use trivet_client::orders::{
-    ArchiveParams, EraseParams, Found, ListParams, OrderPage, Orders, PageParams, Selection, Status, Update,
+    ArchiveParams, Found, ListParams, OrderPage, Orders, PageParams, Selection, Status, Update,
 };
+use trivet_wire::proto::orders::v1::EraseUserRequest;
+use trivet_wire::proto::orders::v1::orders_client::OrdersClient;
 
-use crate::harness::{Cluster, client_options, eventually};
+use crate::harness::{Cluster, client_options, eventually, with_long_deadline};
 
 const INDEX: [&str; 2] = [INDEX_BY_TIME, INDEX_BY_STATUS];
 const DAY_MS: u64 = 86_400_000;
@@ -58,7 +60,7 @@ impl NaiveShop {
         selection.since_ms = (self.draw(2) == 0).then(|| FIRST_MS + self.draw(5) * DAY_MS + self.draw(2));
         selection.until_ms = (self.draw(2) == 0).then(|| FIRST_MS + (3 + self.draw(6)) * DAY_MS + self.draw(2));
         selection.user_id = (self.draw(4) == 0).then(|| format!("user {}", self.draw(3)));
-        selection
+        if self.draw(3) == 0 { selection.with_archived() } else { selection.live_only() }
     }
 
     /// The selected ids, oldest first.
@@ -68,7 +70,7 @@ impl NaiveShop {
             times.contains(created_ms)
                 && (selection.statuses.is_empty() || selection.statuses.contains(status))
                 && selection.user_id.as_ref().is_none_or(|wanted| wanted == user)
-                && (selection.with_archived || !archived)
+                && !(selection.live_only && *archived)
         }));
         selected.sort_by_key(|(id, (created_ms, ..))| (*created_ms, *id));
         selected.into_iter().map(|(id, _)| id.clone()).collect()
@@ -88,7 +90,7 @@ impl NaiveShop {
             assert_pages(orders, &params, &expected).await;
 
             let mut selection = params.selection;
-            selection.with_archived = self.draw(3) == 0;
+            selection.with_archived = false;
             let mut expected = self.select(&selection);
             assert_eq!(orders.count(&selection).await.expect("counted").body, expected.len() as u64, "{selection:?}");
             expected.sort();
@@ -163,7 +165,6 @@ async fn pages_counts_and_exports_agree_with_a_naive_shop_with_and_without_the_i
     let mut set_up = SetUp { shards: 2, checkout: true, ..SetUp::default() };
     orders.set_up(&set_up).await.expect("set up");
     await_views(&cluster).await;
-    run(&cluster, "order expire --on-nodes on").ok();
 
     let mut shop = NaiveShop { orders: BTreeMap::new(), random: 7 };
     shop.import(&orders, 60).await;
@@ -195,7 +196,7 @@ async fn pages_counts_and_exports_agree_with_a_naive_shop_with_and_without_the_i
         run(&cluster, &format!("view pause {view}")).ok();
     }
     shop.import(&orders, 5).await;
-    let all = Selection::all();
+    let all = Selection::all().with_archived();
     assert_pages(&orders, &PageParams::of(all.clone()), &Vec::from_iter(shop.select(&all).into_iter().rev())).await;
     assert_eq!(orders.count(&all).await.expect("counted").body, shop.select(&all).len() as u64);
 
@@ -209,7 +210,7 @@ async fn pages_counts_and_exports_agree_with_a_naive_shop_with_and_without_the_i
 #[tokio::test(flavor = "multi_thread")]
 async fn a_merchant_finds_counts_and_changes_orders_without_the_raw_tables() {
     let cluster = Cluster::relaxed(1).await;
-    run(&cluster, "order setup --checkout --archived-stats").ok();
+    run(&cluster, "order setup --checkout").ok();
     run(&cluster, "incr product_stock tea 5").ok();
     await_views(&cluster).await;
 
@@ -248,15 +249,14 @@ async fn a_merchant_finds_counts_and_changes_orders_without_the_raw_tables() {
         run(&cluster, &format!("order transition {yen} {status}")).ok();
     }
     run(&cluster, "order archive --older-than 0s").ok();
-    assert_eq!(totals(" --with-archived"), expected);
-    assert_eq!(run(&cluster, "order export --with-archived").ok().lines().count(), 2);
-
-    // The index follows its table, and not the name.
-    run(&cluster, "order setup --index").ok();
-    await_views(&cluster).await;
-    run(&cluster, "table rename orders former_orders --yes").ok();
-    cluster.create_hash_table("orders", 1).await;
-    assert_eq!(connect(&cluster).await.count(&Selection::all()).await.expect("counted").body, 0);
+    assert_eq!([totals(""), totals(" --level any")], [expected.clone(), expected]);
+    assert_eq!(totals(" --live-only"), json!([1, "EUR", "10.00", [["EUR", "10.00"]]]));
+    for (line, lines) in
+        [("export", 2), ("export --live-only", 1), ("list -o json", 1), ("list --with-archived -o json", 2)]
+    {
+        assert_eq!(run(&cluster, &format!("order {line}")).ok().lines().count(), lines, "{line}");
+    }
+    assert_eq!(run(&cluster, "order list --count").ok(), "2\n");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -285,7 +285,7 @@ async fn an_interrupted_erasure_continues_and_leaves_only_what_the_books_need() 
     };
     let before = rows();
     let dry_run = run(&cluster, "order erase --user secret-ana --dry-run -o json").json();
-    assert_eq!(json!([dry_run["order_ids"], dry_run["open"]]), json!([[unpaid, moved, archived], 2]));
+    assert_eq!(json!([dry_run["order_ids"], dry_run["open"]]), json!([[unpaid, archived, moved], 2]));
     assert_eq!(run(&cluster, "order erase --user secret-ana").code, 2);
     assert_eq!(rows(), before);
 
@@ -306,7 +306,9 @@ async fn an_interrupted_erasure_continues_and_leaves_only_what_the_books_need() 
         orders.import(some).await.expect("imported");
     }
 
-    let part = orders.erase_part(&EraseParams::of("secret-ana")).await.expect("begun").body;
+    let request = EraseUserRequest { user_id: "secret-ana".into(), ..Default::default() };
+    let mut service = OrdersClient::with_interceptor(cluster.bare(1), with_long_deadline);
+    let part = service.erase_user(request).await.expect("begun").into_inner();
     assert!(part.page_token.is_some() && rows().concat().contains("secret"), "{part:?}");
     run(&cluster, "order erase --user secret-ana --yes").ok();
     assert!(!rows().concat().contains("secret"), "{:#?}", rows());

@@ -29,7 +29,7 @@ async fn an_order_import_stores_whole_orders_once_and_reports_other_content() {
         std::fs::write(&path, text).expect("written");
         run(&format!("order import {} {options}", path.display()))
     };
-    let stored = || ["orders", "order_keys"].map(|table| run(&format!("scan {table} -o jsonl")).ok());
+    let stored = || ["orders", "order_keys --prefix key/"].map(|rows| run(&format!("scan {rows} -o jsonl")).ok());
     let counts = || stored().map(|rows| rows.lines().count());
     run("order setup --shards 1").ok();
 

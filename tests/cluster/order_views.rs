@@ -13,7 +13,7 @@ aggregates.pieces = "sum(items.quantity)"
 aggregates.per_order = "pieces / count_distinct(order_id)"
 [[sources]]
 table = "orders"
-where = "!key.startsWith('{') && has(doc.product)"
+where = "has(doc.product)"
 for_each = "items"
 join.product = { table = "product_base", on = { product_id = "items.product_id" } }
 partition_by = { category = "lower(doc.product.category)" }
@@ -34,7 +34,7 @@ const VIEWS: [&str; 3] = ["my_orders", "by_category", "stocked"];
 fn create_shop(region: &Region) {
     let my_orders = std::fs::read_to_string(root().join("cluster/demo/my_orders.toml")).expect("the demo's view");
     let my_orders = format!("shards = 1\n{my_orders}");
-    region.run("order setup --shards 1 --checkout").ok();
+    region.run("order setup --shards 1 --checkout --products").ok();
     region.run(r#"put product_base tea {"product_id":"tea","title":"Sencha","category":"Food"}"#).ok();
     region.run("incr product_stock tea 12").ok();
     region.run("order create --user ana --key k1 --amount 21.50 --item tea:2:6.25 --item cup:1:9").ok();

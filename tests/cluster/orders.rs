@@ -10,10 +10,11 @@ use trivet_wire::proto::orders::v1::{
 use trivet_wire::proto::v1::{ReadLevel, read_level::Level};
 
 use crate::harness::{Cluster, eventually, put, refused, rounds};
+use crate::load::connect;
 
 async fn with_orders() -> Cluster {
     let cluster = Cluster::of(3).await;
-    cluster.trivet(&["order", "setup", "--shards", "3"]).ok();
+    cluster.trivet(&["order", "setup", "--shards", "3", "--products"]).ok();
     cluster
 }
 
@@ -207,7 +208,7 @@ async fn order_lists_and_totals_include_new_orders_at_once_for_any_user_name() {
         let created = period.into_iter().filter_map(|listed| Some(listed.order?.created_ms));
         assert_eq!(created.collect::<Vec<_>>(), [1_003, 1_002], "{user}");
         let request =
-            UserStatsRequest { user_id: user.into(), level: at(Level::AtLeast(version)), with_archived: false };
+            UserStatsRequest { user_id: user.into(), level: at(Level::AtLeast(version)), ..Default::default() };
         let stats = reader.user_stats(request).await.expect("answered").into_inner();
         assert_eq!((stats.orders, stats.spent.as_str()), (4, "10.00"), "the cancelled one does not count: {user}");
         assert_eq!((stats.first_ms, stats.last_ms), (Some(1_001), Some(1_004)));
@@ -338,7 +339,7 @@ async fn each_order_is_created_exactly_once_while_nodes_are_killed() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
-async fn order_commands_import_orders_finish_under_a_limit_and_notice_wrong_views() {
+async fn order_commands_import_orders_respect_a_limit_and_notice_wrong_views() {
     let cluster = Cluster::of(1).await;
     let run = |line: &str| cluster.trivet(&line.split(' ').collect::<Vec<_>>());
     let file = |name: &str, text: &str| {
@@ -366,21 +367,24 @@ async fn order_commands_import_orders_finish_under_a_limit_and_notice_wrong_view
     );
     assert!(run("get orders x-7").ok().contains(r#""currency":"EUR""#));
 
-    run(r#"put orders z {"order_id":"z","user_id":"u7","created_ms":1}"#).ok();
+    // Earlier releases let users write such a row.
+    let raw = connect(&cluster).await.overriding_protection().table("orders");
+    raw.put("z", r#"{"order_id":"z","user_id":"u7","created_ms":1}"#).await.expect("written");
     eventually("the list fails at the invalid row", || async {
         let listed = run("order list u7");
         if listed.err.contains("/z of orders_by_user is not a valid order") { Ok(()) } else { Err(listed) }
     })
     .await;
-    run("del orders z").ok();
+    raw.delete("z").await.expect("deleted");
     assert!(run("order list u7").ok().contains("x-7"));
 
-    // Each repeat gets one more write.
-    for writes in 1..=3 {
-        let rule = format!("[slow]\nmatch = {{ user = 'ana', verb = 'write' }}\nlimit = '{writes}/h'");
-        run(&format!("rule apply {}", file("rule.toml", &rule))).ok();
-        let created = run("order create --user ana --key cart-a --amount 1 --request r-1");
-        assert_eq!(created.code == 0, writes == 3, "{created:?}");
+    // A submission that a limit refuses leaves nothing behind.
+    let rule = "[slow]\nmatch = { user = 'ana', verb = 'write' }\nlimit = '1/h'";
+    run(&format!("rule apply {}", file("rule.toml", rule))).ok();
+    for (cart, passes) in [("a", true), ("b", false)] {
+        let created = run(&format!("order create --user ana --key {cart} --amount 1"));
+        let has_key = run(&format!("get order_keys key/{cart}")).code == 0;
+        assert_eq!([created.code == 0, has_key], [passes; 2], "{created:?}");
     }
 
     for (period, is_listed) in
@@ -389,14 +393,8 @@ async fn order_commands_import_orders_finish_under_a_limit_and_notice_wrong_view
         assert_eq!(run(&format!("order list ana {period}")).ok().contains("awaiting_payment"), is_listed, "{period}");
     }
 
-    let refused = run("table rename orders orders_old");
-    assert!(refused.code == 2 && refused.err.contains("user_stats"), "{refused:?}");
-    run("table rename orders orders_old --yes").ok();
-    for line in ["order setup", "order setup --dry-run", "order stats u7"] {
-        let refused = run(line);
-        assert!(refused.code != 0 && refused.err.contains("user_stats is derived from orders_old"), "{refused:?}");
-    }
-    run("table rename orders_old orders --yes").ok();
+    let refused = run("table rename orders orders_old --yes");
+    assert!(refused.err.contains("belongs to the service orders"), "{refused:?}");
     run("view drop orders_by_user").ok();
     let view = "name = 'orders_by_user'\nkind = 'rekeyed'\n[[sources]]\ntable = 'orders'\npartition_by = 'user_id'";
     run(&format!("view create {}", file("view.toml", view))).ok();

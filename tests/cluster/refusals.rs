@@ -55,7 +55,7 @@ async fn rules_see_the_address_of_the_caller_of_orders_queues_and_leases() {
     refused(LeasesClient::new(far).acquire(lease).await, "REFUSED_BY_RULE");
 
     assert_eq!(tables().await, before);
-    for table in ["t", "orders", "order_keys", "queue.closed"] {
+    for table in ["t", "orders", "queue.closed"] {
         assert_eq!(cluster.trivet(&["scan", table, "--count"]).ok().trim(), "0", "{table}");
     }
     OrdersClient::new(cluster.bare(1)).create_order(order).await.expect("another address passes");

@@ -8,7 +8,7 @@ async fn a_replaced_table_brings_all_its_views_along() {
     let cluster = Cluster::of(1).await;
     let place = cluster.root().join("backups").display().to_string();
     let run = |line: &str| cluster.trivet(&line.split(' ').chain(["--deadline", "60s"]).collect::<Vec<_>>());
-    run("order setup --shards 1").ok();
+    run("order setup --shards 1 --products").ok();
     run("order create --user 42 --key a --amount 1").ok();
     run(&format!("backup {place}")).ok();
     run("order create --user 42 --key mistake --amount 10").ok();
@@ -20,7 +20,16 @@ async fn a_replaced_table_brings_all_its_views_along() {
     // The view `products` has two more sources, which stay.
     let replace = format!("restore {place} --table orders --table order_keys --table product_price --replace");
     let planned = run(&format!("{replace} --dry-run -o json")).json();
-    assert_eq!(planned["views"], serde_json::json!(["orders_by_user", "user_stats", "products"]));
+    assert_eq!(
+        planned["views"],
+        serde_json::json!([
+            "orders_by_user",
+            "user_stats",
+            "products",
+            "orders_archive_by_user",
+            "orders_archive_stats"
+        ])
+    );
     let before = run("snapshot orders").ok();
     let said = run(&replace).ok();
     assert!(said.contains("backups contain it until you remove it"), "{said}");
@@ -35,7 +44,7 @@ async fn a_replaced_table_brings_all_its_views_along() {
     }
     let tables = run("table list").ok();
     assert!(!tables.contains(".replaced-") && !tables.contains(".restoring-"), "{tables}");
-    let stats = run("get user_stats {42}").ok();
+    let stats = run("scan user_stats --tag 42").ok();
     assert!(stats.contains("\"spent\":101"), "{stats}");
     assert_eq!(run("scan orders_by_user --count").ok().trim(), "2");
     run("view verify products").ok();

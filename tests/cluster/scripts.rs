@@ -141,7 +141,7 @@ async fn the_startup_script_starts_a_cluster_and_loads_the_demo_data() {
 
     let sale = local.script("sale", &["--buyers", "3000", "--items", "1000", "--time", "6s"]);
     assert!(sale.code == 0 && sale.out.contains("kill -9 of node"), "{sale:?}");
-    assert!(sale.out.contains("1000 reservations, 1000 orders, stock 0\nproven"), "{sale:?}");
+    assert!(sale.out.contains("1000 promised, 1000 orders, stock 0\nproven"), "{sale:?}");
     // A sale without checkouts has the same proof, but keeps its stock in another table.
     let first = format!("127.0.0.1:{}", local.bases.0 + 1);
     let scan = ["scan", "product_stock", "-o", "json", "--deadline", "60s", "--endpoints", &first];

@@ -175,7 +175,7 @@ async fn a_quota_warns_first_and_a_full_one_gets_no_new_queue_or_view_but_serves
 async fn above_a_quota_orders_are_paid_refunded_cancelled_timed_out_and_archived() {
     let cluster = Cluster::of(1).await;
     let client = client(&cluster).await;
-    run(&cluster, "order setup --checkout --deadline 60s").ok();
+    run(&cluster, "order setup --checkout --products --deadline 60s").ok();
     run(&cluster, "incr product_stock tea 3").ok();
     let checkout = |rest: &str| run(&cluster, &format!("order checkout --user ana --amount 5 --item tea --key {rest}"));
     let [paid, cancelled, unpaid] =

@@ -34,6 +34,12 @@ fn marks() -> [(&'static str, SetMember); 4] {
 
 async fn mark(shop: &Region) {
     shop.client.admin().mark_sets(&marks()).await.expect("marked");
+    eventually("the view has workers", || async { if has_cuts(shop).await { Err("cuts") } else { Ok(()) } }).await;
+}
+
+async fn has_cuts(shop: &Region) -> bool {
+    let all = shop.client.admin().mirror_schema(None).await.expect("a schema").tables.expect("tables");
+    all.iter().any(|it| it.table.has_cuts())
 }
 
 async fn marked_shop() -> Region {
@@ -110,16 +116,11 @@ async fn clients_cannot_write_or_reshape_a_protected_table() {
 async fn a_marked_view_loses_its_default_cuts_and_keeps_its_mark() {
     let shop = start().await;
     create_tables(&shop).await;
-    let has_cuts = async || {
-        let all = shop.client.admin().mirror_schema(None).await.expect("a schema").tables.expect("tables");
-        all.iter().any(|it| it.table.has_cuts())
-    };
-    assert!(has_cuts().await);
+    assert!(has_cuts(&shop).await);
 
     mark(&shop).await;
-    eventually("the view has workers", || async { if has_cuts().await { Err("cuts") } else { Ok(()) } }).await;
     shop.run("view create v.toml --replace --wait").ok();
-    assert!(has_marks(&shop).await && !has_cuts().await);
+    assert!(has_marks(&shop).await && !has_cuts(&shop).await);
 }
 
 #[tokio::test(flavor = "multi_thread")]

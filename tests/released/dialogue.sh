@@ -23,6 +23,14 @@ views_are_built() {
   ! grep -E '^\{"name":"[^"]*\.next"|"changed_rows":null' <<<"$views"
 }
 
+# Waits until the nodes have upgraded the shop, if the cluster has one. Its totals get their groups last.
+await_shop() { await has_no_previous_totals; }
+has_no_previous_totals() {
+  local views
+  views=$(trivet view list -o jsonl) || return
+  ! grep '^{"name":"user_stats"' <<<"$views" | grep -v group_by
+}
+
 # Waits until all shards of these tables are guests of carriers.
 await_carriers() { for table in "$@"; do await is_carried "$table"; done; }
 is_carried() { trivet shard list "$1" -o json | { ! grep '"carrier":null'; }; }

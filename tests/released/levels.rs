@@ -37,9 +37,12 @@ pub fn level(cluster: &Cluster) -> Level {
     serde_json::from_value(offered["level"].clone()).expect("a level")
 }
 
-/// Waits until the cluster serves, has rebuilt the views that need it, and is healthy.
+/// Waits until the cluster serves, has upgraded its shop and rebuilt the views that need it, and is healthy.
 pub async fn await_migration(cluster: &Cluster) {
     assert_eq!(ask(cluster, "await_views 2>&1"), "");
+    if marked_level(cluster.node(1)) == Level::NEWEST {
+        assert_eq!(ask(cluster, "{ await_shop && await_views; } 2>&1"), "");
+    }
     cluster.healthy().await;
 }
 

@@ -53,6 +53,7 @@ impl Clients {
         let workloads = vec![
             Workload::transactions(cluster).await,
             Workload::reads(cluster, "tips", TIPS_KEY).await,
+            Workload::checkouts(cluster).await,
             Workload::command_line(cluster, released),
         ];
         Clients { load: Load::start(cluster, "t", 2).await, job: OrderJob::start(cluster, 1).await, workloads }
@@ -66,6 +67,11 @@ impl Clients {
         for workload in &mut self.workloads {
             workload.progress().await;
         }
+    }
+
+    /// Stops the command line of the release, which cannot write orders at the new level.
+    async fn stop_released(&mut self) {
+        self.workloads.pop().expect("it is the last workload").finish().await;
     }
 
     async fn finish(self) {
@@ -109,8 +115,10 @@ async fn no_write_is_lost_during_a_rolling_upgrade_and_downgrade() {
         }
         clients.progress().await;
     }
+    clients.stop_released().await;
     raise(&cluster).await;
     assert_eq!(tips(&cluster), Some(Value::Null), "the cluster rebuilds the view by itself");
+    assert_shop_is_upgraded(&cluster, released).await;
     clients.progress().await;
 
     assert_release_refuses_data(&mut cluster, released).await;
@@ -119,7 +127,6 @@ async fn no_write_is_lost_during_a_rolling_upgrade_and_downgrade() {
     for program in [current.as_path(), released] {
         equal(&cluster, program).await;
     }
-    pay_and_cancel_checkouts(&cluster, released).await;
 }
 
 /// A healthy cluster of so many nodes with this binary.
@@ -137,7 +144,9 @@ async fn prepare(cluster: &Cluster, released: &Path) {
     let by_release = |arguments: &[&str]| say(cluster, released, arguments);
     cluster.create_hash_table("t", 4).await;
     by_release(&["table", "create", "single", "--hash", "--shards", "1", "--replication", "1"]);
-    by_release(&["order", "setup", "--shards", "2"]);
+    by_release(&["order", "setup", "--shards", "2", "--checkout"]);
+    by_release(&["incr", "product_stock", "tea", "10"]);
+    by_release(&["order", "checkout", "--user=dora", "--key=unpaid", "--amount=1", "--item=tea", "--pay-within=1s"]);
     by_release(&["order", "create", "--user", "buyer", "--key", "first", "--amount", "1"]);
     for view in [JOINED_VIEW, TIPS_VIEW] {
         let file = cluster.root().join("view.toml");
@@ -164,22 +173,28 @@ fn tips(cluster: &Cluster) -> Option<Value> {
     cluster.trivet(&["get", "tips", TIPS_KEY]).json().get("tips").cloned()
 }
 
-/// The released client pays one checkout and cancels another. Their timeouts return only the stock of the second.
-async fn pay_and_cancel_checkouts(cluster: &Cluster, released: &Path) {
-    cluster.trivet(&["order", "setup", "--shards", "2", "--checkout"]).ok();
-    cluster.trivet(&["incr", "product_stock", "tea", "10"]).ok();
-    for (status, item) in [("paid", "tea:1"), ("cancelled", "tea:2")] {
-        let checkout = ["order", "checkout", "--user", "dora", "--amount", "1", "--pay-within", "1s"];
-        let created = cluster.trivet(&[&checkout[..], &["--key", status, "--item", item]].concat()).ok();
-        let order = created.split(' ').nth(1).expect("an order id");
-        say(cluster, released, &["order", "transition", order, status, "--who", "till"]);
-    }
-    eventually("the stock of the cancelled order returns", || async {
-        cluster.trivet(&["order", "expire", "--once"]).ok();
-        let stock = cluster.trivet(&["get", "product_stock", "tea"]).ok();
-        if stock.trim() == "9" { Ok(()) } else { Err(stock) }
+/// Checks that the nodes take over the shop: its tables get their protection, and its unpaid checkout waits for an operator.
+async fn assert_shop_is_upgraded(cluster: &Cluster, released: &Path) {
+    eventually("the nodes run the timeouts", || async {
+        let shown = cluster.trivet(&["order", "expire", "--on-nodes", "show", "-o", "json"]).json();
+        if shown["on_nodes"] == true { Ok(()) } else { Err(shown) }
     })
     .await;
+    assert_eq!(cluster.trivet(&["scan", "orders", "--prefix", "{", "--count"]).ok().trim(), "0");
+
+    let id = cluster.trivet(&["order", "get", "--key=unpaid", "-o", "json"]).json()["order"]["order_id"].take();
+    let cancel = format!("queue cancel order_timeouts {}", id.as_str().expect("an id"));
+    for line in ["order create --user=u --key=k --amount=1", &cancel] {
+        let refused = attempt(&cluster.endpoints(), released, &Vec::from_iter(line.split(' ')));
+        assert!(refused.code != 0 && refused.err.contains("upgrade"), "{line}: {refused:?}");
+    }
+
+    let stock = || cluster.trivet(&["get", "product_stock", "tea"]).ok().trim().to_owned();
+    cluster.trivet(&["order", "expire", "--once"]).ok();
+    assert_eq!(stock(), "9");
+    cluster.trivet(&["order", "expire", "--release", "--yes"]).ok();
+    eventually("the stock returns", || async { Some(stock()).filter(|stock| stock == "10").ok_or(()) }).await;
+    assert_eq!(cluster.trivet(&["order", "stats", "buyer", "-o", "json"]).json()["spent"], "1.00");
 }
 
 /// Checks that live nodes of the release prevent the raise, whichever build leads the catalog. Only node `id`, which has

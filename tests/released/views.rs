@@ -5,6 +5,7 @@ use std::path::Path;
 use serde_json::{Value, json};
 
 use crate::binary::{older_binary, previous_binary, say};
+use crate::dialogue::ask;
 use crate::harness::{Cluster, binary_path, eventually};
 use crate::load::connect;
 use crate::pair::Pair;
@@ -190,10 +191,10 @@ async fn retired_views_are_rebuilt_or_refuse_reads_and_name_the_correction() {
 
     assert_eq!(rebuilt(&cluster, "coupons").await["rebuild"]["changed_rows"], 1);
     has_rows(&cluster, "coupons", 1).await;
-    rebuilt(&cluster, "user_stats").await;
+    assert_eq!(ask(&cluster, "await_shop 2>&1"), "");
     rebuilt(&cluster, "orders_by_user").await;
     assert_eq!(cluster.trivet(&["order", "stats", "ana", "-o", "json"]).json()["credited"], "0.00");
-    assert!(cluster.trivet(&["get", "user_stats", "{ana}"]).ok().contains(r#""largest":7"#));
+    assert!(cluster.trivet(&["lookup", "user_stats", "ana", "--full"]).ok().contains(r#""largest":7"#));
 
     for (view, correction) in [("invalid", "nvl"), ("gifts", "trivet view rebuild gifts --yes")] {
         let stopped = described(&cluster, view, |view| view["rebuild"]["stopped"] == true).await;

@@ -10,6 +10,8 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use trivet_base::types::Result;
 use trivet_client::Client;
+use trivet_client::orders::schema::PRODUCT_STOCK;
+use trivet_client::orders::{Amount, CheckedOut, Checkout, Item, NewOrder, Orders, Submission, Update};
 
 use crate::binary::attempt;
 use crate::harness::Cluster;
@@ -21,6 +23,9 @@ const STEPS_PER_STATE: u64 = 4;
 const PAUSE: Duration = Duration::from_millis(200);
 /// The tables and keys of the counters that each transaction raises together.
 const COUNTERS: [(&str, &str); 4] = [("t", "paid-a"), ("t", "paid-b"), ("t", "paid-c"), ("ledger", "paid")];
+/// The product of the checkouts, and its stock before them.
+const PRODUCT: &str = "coffee";
+const FIRST_STOCK: u64 = 1_000_000;
 
 /// A client that repeats a step. No step may fail.
 pub struct Workload {
@@ -62,6 +67,13 @@ impl Workload {
             assert!(listed["order_id"] == id && listed["status"] == "paid", "{id} is paid: {listed}");
             std::future::ready(Ok(()))
         })
+    }
+
+    /// Checks out two pieces in each step, and pays or cancels them in turn. The stock must match after each step.
+    pub async fn checkouts(cluster: &Cluster) -> Workload {
+        let client = connect(cluster).await;
+        client.table(PRODUCT_STOCK).put(PRODUCT, FIRST_STOCK.to_string()).await.expect("written");
+        Workload::repeat("checkouts", move |completed| check_out(client.clone(), completed))
     }
 
     /// Repeats `step`, which gets the number of completed steps.
@@ -118,5 +130,27 @@ async fn raise_counters(client: Client, committed: u64) -> Result<()> {
         let found = client.table(table).get(key).await?.body.expect("the transaction has written the counter");
         assert_eq!(found.value, expected, "{key} of {table} must count every transaction once");
     }
+    Ok(())
+}
+
+async fn check_out(client: Client, completed: u64) -> Result<()> {
+    let orders = Orders::new(client.clone());
+    let key = format!("checkout-{completed}");
+    let submission = Submission {
+        business_key: key.clone(),
+        user_id: format!("drinker-{}", completed % 7),
+        amount: Amount::parse("3").expect("an amount"),
+        items: vec![Item { product_id: PRODUCT.into(), quantity: 2, price: None }],
+        created_ms: None,
+    };
+    let checkout = Checkout::of(NewOrder { request_id: key, submission });
+    let CheckedOut::Ordered(created) = orders.checkout(&checkout).await?.body else { panic!("the stock is short") };
+
+    let status = if completed.is_multiple_of(2) { "paid" } else { "cancelled" };
+    orders.update(&Update::new(&created.found.order.order_id, "settle", "till").moving_to(status)).await?;
+
+    let stock = client.table(PRODUCT_STOCK).get(PRODUCT).await?.body.expect("a stock");
+    let paid = completed / 2 + 1;
+    assert_eq!(stock.value, (FIRST_STOCK - 2 * paid).to_string(), "after {completed} checkouts");
     Ok(())
 }

@@ -21,6 +21,7 @@ pub const CRATES: &[Crate] = &[
     Crate { name: "wire", needs: "base", layers: &["wire"] },
     Crate { name: "client", needs: "base wire", layers: &["client", "queue", "transact", "orders"] },
     Crate { name: "projection", needs: "base", layers: &["projection"] },
+    Crate { name: "orders", needs: "base wire client projection", layers: &["orders"] },
     Crate { name: "storage", needs: "base", layers: &["storage"] },
     Crate { name: "raft", needs: "base wire storage", layers: &["raft"] },
     Crate { name: "shard", needs: "base wire projection storage raft", layers: &["shard"] },
@@ -45,12 +46,12 @@ pub const CRATES: &[Crate] = &[
     },
     Crate {
         name: "server",
-        needs: "base wire client projection storage raft shard node control",
+        needs: "base wire client projection storage raft shard node control orders",
         layers: &["service", "rest", "console ops", "server", "testing"],
     },
     Crate {
         name: "link",
-        needs: "base wire client",
+        needs: "base wire client orders",
         layers: &[
             "bucket context position record",
             "connections file_store source",
@@ -64,10 +65,10 @@ pub const CRATES: &[Crate] = &[
             "link",
         ],
     },
-    Crate { name: "backup", needs: "base wire client link", layers: &["backup"] },
+    Crate { name: "backup", needs: "base wire client orders link", layers: &["backup"] },
     Crate {
         name: "cli",
-        needs: "base wire client projection link backup",
+        needs: "base wire client projection orders link backup",
         layers: &["common", "cli", "backup", "verb"],
     },
     Crate { name: "bench", needs: "base wire client cli", layers: &["bench"] },
@@ -101,9 +102,13 @@ const CONFINED: &[(&str, &str)] = &[
     (
         "tonic::",
         "wire/ client/channel node/peers/ node/monitor/otlp node/peer_service node/testing server/service/ server/tests \
-         bench/",
+         orders/tests/ bench/",
     ),
-    ("prost::", "wire/ client/channel raft/ shard/ node/peers/ server/service/ server/rest/ backup/ bench/"),
+    (
+        "prost::",
+        "wire/ client/channel client/orders/mod client/routing/service_calls orders/tests/ raft/ shard/ node/peers/ \
+         server/service/ server/rest/ backup/ bench/",
+    ),
     ("openraft::", "raft/"),
     ("rocksdb::", "storage/"),
 ];

@@ -7,7 +7,7 @@ Workloads for --only, with 64 callers and 8 shards:
   half-put   puts of 256 callers at --rate; by default at half of the rate that OLD reaches with 64
   mixed      orders that move their rows in two rekeyed views and two aggregates
   rekeyed    new orders with four rekeyed views
-  status     an import that changes only `status`, with the views of `trivet order setup`
+  status     an import that changes only `status`, with a list and totals by user
   cold-get   gets of five times --keys, on nodes with 10 MiB of caches
 Only on request:
   mixed-plain, rekeyed-plain, status-plain   the same writes without views

@@ -12,7 +12,6 @@ use trivet_base::types::{
     TableId, Timestamp,
 };
 use trivet_client::leftovers::{REPLACED, STAGING, is_leftover, is_staging};
-use trivet_client::orders::schema::completed_view;
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
 use trivet_wire::admin::{NewTable, NewView, Renaming, TableChange, ViewDetails};
 use trivet_wire::proto::v1::CreateTableRequest;
@@ -396,10 +395,8 @@ impl<'a> RestorePlan<'a> {
                 }
                 Some(source) => self.notes.push(format!("the view {name} is left out with its source {source}")),
                 None => {
-                    let mut definition = view.definition.clone();
+                    let definition = view.definition.clone();
                     if view.edition.is_none_or(|recorded| recorded < edition) {
-                        let completed = completed_view(&definition.to_string());
-                        definition = completed.and_then(|it| serde_json::from_str(&it).ok()).unwrap_or(definition);
                         self.notes.push(format!(
                             "the view {name} gets the results of this release, which can differ from those of the \
                              release that made the backup"

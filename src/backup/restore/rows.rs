@@ -95,9 +95,10 @@ impl<'a> ChainReader<'a> {
 impl Restore<'_> {
     /// Writes the rows of a table into its staging table, and counts them in `restored`. `total` is for the progress.
     pub(super) async fn write(&self, table: &PlannedTable<'_>, restored: &mut Restored, total: u64) -> Result<()> {
-        // A service may find a table that is filled under its own name, and protect it meanwhile.
-        let is_in_place = table.names.staging == table.names.name;
-        let client = if is_in_place { self.client.overriding_protection() } else { self.client.clone() };
+        // A service may find a table that is filled under its own name, and protect it meanwhile. A staging queue has the
+        // mark of its set from the start.
+        let may_be_reserved = table.names.staging == table.names.name || table.names.set.is_some();
+        let client = if may_be_reserved { self.client.overriding_protection() } else { self.client.clone() };
         let target = client.table(table.names.staging.as_str()).within(CALL_TIMEOUT);
         let writer = RowWriter::new(self.client, target.clone(), Clock::system());
 

@@ -3,8 +3,8 @@
 use bytes::Bytes;
 use trivet_base::access::{Keys, Need, Right};
 use trivet_base::types::{Reason, Row};
+use trivet_client::orders::Orders;
 use trivet_client::orders::schema::{ORDERS, TIMEOUTS_TABLE};
-use trivet_client::orders::{Orders, TimeoutHold};
 use trivet_client::queue;
 
 use super::Restore;
@@ -78,7 +78,7 @@ impl Restore<'_> {
 
         self.meter.set("holding the timeouts of checkouts".to_owned());
         let orders = Orders::new(self.client.clone());
-        match Box::pin(TimeoutHold::new(&orders)?.hold_all()).await {
+        match Box::pin(orders.hold_timeouts()).await {
             // The user has accepted this gap of the plan.
             Err(error) if error.reason == Reason::PermissionDenied => Ok(()),
             held => Ok(held?),
@@ -93,8 +93,7 @@ impl Restore<'_> {
 
         self.meter.set("looking for checkouts without a timeout".to_owned());
         let orders = Orders::new(self.client.clone());
-        let added = async { Box::pin(TimeoutHold::new(&orders)?.add_missing()).await };
-        if let Err(error) = added.await {
+        if let Err(error) = Box::pin(orders.add_missing_timeouts()).await {
             self.meter.note(&format!(
                 "unpaid checkouts may lack their timeouts until you run `trivet order expire --release` ({error})"
             ));

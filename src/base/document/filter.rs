@@ -103,7 +103,7 @@ impl<'a> RowFilter<'a> {
         may_pass && unordered.is_none()
     }
 
-    /// `None` if the bytes are no JSON object, or are nested too deeply.
+    /// `None` if the bytes are no JSON object, or if a tested path is nested too deeply.
     fn in_document(&self, json: &[u8], doubts: &mut Doubts) -> Option<Findings> {
         std::str::from_utf8(json).ok()?;
         let start = Some(scan::blank_end(json, 0)).filter(|&start| json.get(start) == Some(&b'{'))?;
@@ -124,7 +124,7 @@ impl<'a> RowFilter<'a> {
         doubts: &mut Doubts,
     ) -> Option<(Findings, usize)> {
         if paths.tests == 0 {
-            return Some((0, scan::value_end(json, at, depth)?));
+            return Some((0, scan::value_end(json, at, depth).or_else(|| deep_value_end(json, at))?));
         }
 
         let found = JsonTypes::of(json.get(at..)?);
@@ -220,4 +220,10 @@ impl<'a> RowFilter<'a> {
     fn next_step(&self, paths: ActivePaths, place: usize) -> Option<&str> {
         self.tests[place].steps.get(usize::from(paths.taken[place])).map(String::as_str)
     }
+}
+
+/// The position after a value of any depth. A row must not vanish because of a field that no test reads.
+fn deep_value_end(json: &[u8], at: usize) -> Option<usize> {
+    let mut values = serde_json::Deserializer::from_slice(json.get(at..)?).into_iter::<serde::de::IgnoredAny>();
+    values.next()?.ok().map(|_| at + values.byte_offset())
 }

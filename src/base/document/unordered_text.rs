@@ -67,8 +67,8 @@ impl UnorderedText {
                  it in a view with substring or split"
             }
             UnorderedText::Amount => {
-                "an amount with a currency or commas, which has no order: store a number, or convert it in a view, as in \
-                 decimal(doc.price.replace('$', '').replace(',', ''))"
+                "an amount with a currency or commas, which has no order: store a number, or convert it in a view. For \
+                 $1,275, write decimal(doc.price.replace('$', '').replace(',', ''))"
             }
         }
     }

@@ -27,6 +27,10 @@ impl Level {
     pub const FIRST_COPIES: Level = Level(6);
     /// From this level on, all pages of a linearizable scan read one snapshot.
     pub const SCAN_SNAPSHOTS: Level = Level(6);
+    /// From this level on, the calls of orders can travel on the pipelined stream.
+    pub const SERVICE_CALLS: Level = Level(6);
+    /// From this level on, a scan that asks for the last rows of a hash table is refused.
+    pub const ORDERED_SCANS: Level = Level(6);
     /// From this level on, the catalog marks the members of sets.
     pub const TABLE_SETS: Level = Level(6);
     /// From this level on, an aggregate with `group_by` can do without cuts.

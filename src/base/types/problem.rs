@@ -158,9 +158,9 @@ codes! {
         "Delete or archive rows, shorten the history, or raise the quota with `trivet rule apply`.";
     QuotaFull = "QUOTA_FULL", Warning, "The tables of a rule exceed their quota, and refuse new data.",
         "Delete or archive rows, shorten the history, or raise the quota with `trivet rule apply`.";
-    TimeoutsHeld = "TIMEOUTS_HELD", Warning, "The data has gone back in time, so the older timeouts of checkouts wait.",
-        "List their unpaid orders with `trivet order expire --release --dry-run`. Enter the payments that the cluster \
-         has lost, then run `trivet order expire --release`.";
+    TimeoutsHeld = "TIMEOUTS_HELD", Warning, "Older timeouts of checkouts are held, because their orders may have been paid.",
+        "List their unpaid orders with `trivet order expire --release --dry-run`. Move those that were paid \
+         to `paid`, then run `trivet order expire --release`.";
     ViewUnavailable = "VIEW_UNAVAILABLE", Error, "A view refuses reads until it is rebuilt after an upgrade.",
         "Wait for the rebuild. If `trivet view describe` names a correction, make it.";
     ViewOutdated = "VIEW_OUTDATED", Warning, "The cluster cannot rebuild a view after an upgrade.",

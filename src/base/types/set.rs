@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Error, Reason, Result, TableDescriptor};
+use super::{Error, QUEUE_TABLE_PREFIX, Reason, Result, TableDescriptor};
 
 /// The mark of a table or view that belongs to a set. Backups, restores and rollbacks take a set whole.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -68,11 +68,18 @@ impl TableDescriptor {
         self.is_in_set(&wanted.set) && self.set.as_ref().is_some_and(agrees)
     }
 
-    /// Refuses a client's write to a protected table.
+    /// The mark of a table that clients may not write: a protected one, or a queue of a set. Any other worker would take the
+    /// jobs of the service away. Unlike a protected table, such a queue can be dropped and created again.
+    #[doc(hidden)]
+    pub fn reserved_for(&self) -> Option<&SetMember> {
+        self.set.as_ref().filter(|member| member.protected || self.name.starts_with(QUEUE_TABLE_PREFIX))
+    }
+
+    /// Refuses a client's write to a table that only its service writes.
     ///
     /// Errors: `READ_ONLY_TABLE`.
     pub fn check_unprotected(&self) -> Result<()> {
-        let Some(SetMember { set, .. }) = self.protection() else { return Ok(()) };
+        let Some(SetMember { set, .. }) = self.reserved_for() else { return Ok(()) };
 
         // The libraries of 0.6.0 contain the services, and so write their tables directly.
         let text = format!(

@@ -15,11 +15,10 @@ pub struct SaleProof {
     /// The number of items that are left; `None` if the row is missing or is not a number.
     stock: Option<i64>,
     winners: Vec<String>,
-    reservations: Vec<String>,
     orders: Vec<String>,
 }
 
-/// Reads the stock, the reservations, and every row of the table of orders.
+/// Reads the stock, and every row of the table of orders.
 pub async fn collect(shop: &Shop, items: u32) -> Result<SaleProof> {
     let stock = retry_during_outage(|| shop.stock.get(shop.item.clone())).await?.body;
     let stock = stock.and_then(|row| std::str::from_utf8(&row.value).ok()?.parse().ok());
@@ -30,16 +29,8 @@ pub async fn collect(shop: &Shop, items: u32) -> Result<SaleProof> {
             .then(|| order["user_id"].as_str().unwrap_or_default().to_owned())
     };
     let all_orders = shop.client.table(ORDERS);
-
-    // An unpaid checkout has a row beside its order, which lists the items that it has taken.
-    let of_checkout = |value: &[u8]| {
-        let taken: Value = serde_json::from_slice(value).ok()?;
-        (taken["products"][&shop.item] == 1).then(|| taken["buyer"].as_str().unwrap_or_default().to_owned())
-    };
-
-    let reservations = retry_during_outage(|| buyers(&all_orders, &of_checkout)).await?;
     let orders = retry_during_outage(|| buyers(&all_orders, &of_order)).await?;
-    Ok(SaleProof { items, stock, winners: shop.board.winners(), reservations, orders })
+    Ok(SaleProof { items, stock, winners: shop.board.winners(), orders })
 }
 
 async fn buyers(table: &Table, of: &dyn Fn(&[u8]) -> Option<String>) -> Result<Vec<String>> {
@@ -53,10 +44,10 @@ async fn buyers(table: &Table, of: &dyn Fn(&[u8]) -> Option<String>) -> Result<V
 }
 
 impl SaleProof {
-    /// Whether all items are sold, and exactly the buyers who were promised one have a reservation and one order.
+    /// Whether all items are sold, and exactly the buyers who were promised one have one order.
     pub fn holds(&self) -> bool {
         let is_sold_out = self.stock == Some(0) && self.winners.len() == self.items as usize;
-        is_sold_out && self.reservations == self.winners && self.orders == self.winners
+        is_sold_out && self.orders == self.winners
     }
 
     pub fn json(&self) -> Value {
@@ -64,7 +55,6 @@ impl SaleProof {
             "items": self.items,
             "stock": self.stock,
             "winners": self.winners.len(),
-            "reservations": self.reservations.len(),
             "orders": self.orders.len(),
             "proven": self.holds(),
         })
@@ -73,15 +63,13 @@ impl SaleProof {
     pub fn render(&self) -> String {
         let items = self.items;
         let stock = self.stock.map_or("missing".to_owned(), |stock| stock.to_string());
-        let [winners, reservations, orders] = [&self.winners, &self.reservations, &self.orders].map(Vec::len);
+        let [winners, orders] = [&self.winners, &self.orders].map(Vec::len);
 
         let verdict = match self.holds() {
             true => "proven: each item has exactly one order, for the buyer who was promised it",
             false => "MISMATCH: the orders differ from the items or from the promises to the buyers",
         };
-        format!(
-            "{items} items, {winners} promised, {reservations} reservations, {orders} orders, stock {stock}\n{verdict}\n"
-        )
+        format!("{items} items, {winners} promised, {orders} orders, stock {stock}\n{verdict}\n")
     }
 }
 
@@ -92,12 +80,10 @@ mod tests {
     #[test]
     fn the_proof_fails_for_a_lost_doubled_or_misdirected_order() {
         let list = |names: &str| names.chars().map(String::from).collect::<Vec<_>>();
-        let good =
-            SaleProof { items: 2, stock: Some(0), winners: list("ab"), reservations: list("ab"), orders: list("ab") };
+        let good = SaleProof { items: 2, stock: Some(0), winners: list("ab"), orders: list("ab") };
         assert!(good.holds());
         for wrong in ["a", "aa", "abb", "ac"] {
             assert!(!SaleProof { orders: list(wrong), ..good.clone() }.holds(), "{wrong}");
-            assert!(!SaleProof { reservations: list(wrong), ..good.clone() }.holds(), "{wrong}");
         }
         assert!(!SaleProof { stock: Some(-1), ..good.clone() }.holds() && !SaleProof { items: 1, ..good }.holds());
     }

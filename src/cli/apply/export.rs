@@ -3,9 +3,7 @@
 use serde_json::{Map, Value, json};
 use trivet_backup::is_leftover;
 use trivet_base::types::{DeclaredLocalities, QUEUE_TABLE_PREFIX, Result};
-use trivet_client::orders::SETTING_KEYS;
-use trivet_client::orders::schema::{ORDER_KEYS, ORDERS};
-use trivet_client::{Admin, Client};
+use trivet_client::Admin;
 use trivet_wire::admin::{SHARDS_MAX, rule_definition};
 use trivet_wire::proto::v1::{CatalogObject, ObjectKind};
 
@@ -29,33 +27,6 @@ pub async fn complete_timed_switches(objects: &mut [CatalogObject], admin: &Admi
         }
     }
     Ok(())
-}
-
-/// The rows with the named steps of orders and the choice of timeouts, in the syntax of the file. Also returns a sentence
-/// for each row that the caller cannot read.
-pub async fn shop_settings(objects: &[CatalogObject], client: &Client) -> Result<(String, Vec<String>)> {
-    let has_table = |name: &str| objects.iter().any(|object| object.kind() == ObjectKind::Table && object.name == name);
-    let mut text = String::new();
-    let mut omissions = Vec::new();
-    if !has_table(ORDERS) || !has_table(ORDER_KEYS) {
-        return Ok((text, omissions));
-    }
-
-    for key in SETTING_KEYS {
-        let row = match client.table(ORDERS).get(key).await {
-            Ok(answer) => answer.body,
-            Err(error) if error.is_outage() => return Err(error),
-            Err(error) => {
-                omissions.push(format!("the row {key} of {ORDERS} is left out ({error})"));
-                continue;
-            }
-        };
-
-        if let Some(value) = row.and_then(|row| ExactJson::parse(&row.value)) {
-            text += &format!("\n[[rows]]\ntable = \"{ORDERS}\"\nkey = \"{key}\"\nvalue = {}\n", value.to_toml());
-        }
-    }
-    Ok((text, omissions))
 }
 
 /// A file with these objects, except the tables that the cluster, queues and restores create by themselves.

@@ -23,6 +23,7 @@ mod row_rules;
 mod rows;
 mod rules;
 mod settings;
+mod shop_settings;
 mod show;
 mod steps;
 mod tables;
@@ -289,7 +290,7 @@ async fn print_export(is_confirmed: bool, global: &Global) -> Ended {
     let admin = client.admin();
     let mut list = admin.objects().await?;
     export::complete_timed_switches(&mut list.objects, &admin).await?;
-    let (settings, omissions) = export::shop_settings(&list.objects, &client).await?;
+    let (settings, omissions) = shop_settings::exported(&list.objects, &client).await?;
     losses::confirm(hidden(&list).into_iter().chain(omissions), is_confirmed)?;
 
     say_text!("{}{settings}", export::file(&list.objects, &admin.declared_localities().await?));

@@ -5,7 +5,7 @@
 
 use serde_json::Value;
 use trivet_base::types::Edition;
-use trivet_client::orders::schema::{completed_view, is_view_of_orders};
+use trivet_orders::{is_view_of_orders, upgraded_view};
 use trivet_projection::Definition;
 use trivet_wire::proto::v1::ObjectKind;
 
@@ -39,7 +39,8 @@ pub fn view_to_reach(plan: &mut ApplyPlan<'_>, place: &Name, declared: &Declared
     }
 
     // The limits on a definition may leave no space for the additions.
-    let completed = completed_view(&written).and_then(|text| Definition::parse_without_expressions(&text).ok());
+    let upgraded = upgraded_view(&written).filter(|_| plan.options.level >= trivet_base::types::Level::TABLE_SETS);
+    let completed = upgraded.and_then(|text| Definition::parse_without_expressions(&text).ok());
     Some(DeclaredView { definition: completed.unwrap_or_else(|| declared.definition.clone()), ..declared })
 }
 

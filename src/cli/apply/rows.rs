@@ -10,11 +10,12 @@ use trivet_client::Client;
 use trivet_wire::proto::v1::ObjectKind;
 
 use super::file::DeclaredRow;
-use super::links;
 use super::plan::{ApplyPlan, ApplyStep, StepAction};
+use super::{links, shop_settings};
 use crate::common::exit::{Ended, Stop};
 use crate::common::global::Global;
 use crate::common::limits::DryRun;
+use trivet_client::orders::schema::ORDER_KEYS;
 
 /// The next step for a row that stays refused.
 pub const REFUSAL_ADVICE: &str = "correct the rule or the role, or remove the row from the file";
@@ -23,7 +24,7 @@ pub const REFUSAL_ADVICE: &str = "correct the rule or the role, or remove the ro
 pub async fn rows(plan: &mut ApplyPlan<'_>, client: &Client, global: &Global) -> Ended<Vec<(DeclaredRow, Error)>> {
     let mut by_table = BTreeMap::<&str, Vec<&DeclaredRow>>::new();
     let mut limits = DryRun::new(global);
-    for row in &plan.file.rows {
+    for row in plan.file.rows.iter().filter(|row| !shop_settings::is_superseded(row, &plan.file.rows)) {
         let action = types::Action::Put { value: row.text().into(), ttl_ms: None };
         let write = Write { operations: vec![Operation { key: row.key.clone().into(), action }], ..Write::default() };
         limits.check(write).await.map_err(|stop| Stop::error(plan.file.at(&row.table, stop.message)))?;
@@ -42,13 +43,13 @@ pub async fn rows(plan: &mut ApplyPlan<'_>, client: &Client, global: &Global) ->
 
         // A table that the plan creates has no id yet.
         let stored = if plan.object(ObjectKind::Table, table).is_some_and(|table| table.id != 0) {
-            let keys: Vec<Bytes> = rows.iter().map(|row| row.key.clone().into()).collect();
-            match client.table(table).batch_get(&keys).await {
+            let has_shop = plan.object(ObjectKind::Table, ORDER_KEYS).is_some_and(|table| table.id != 0);
+            match stored_rows(client, table, &rows, has_shop).await {
                 Err(error) if is_refusal(&error) => {
                     unread.extend(rows.into_iter().map(|row| (row.clone(), error.clone())));
                     continue;
                 }
-                answers => answers?.into_iter().map(|answer| answer.body).collect(),
+                stored => stored?,
             }
         } else {
             vec![None; rows.len()]
@@ -66,6 +67,23 @@ pub async fn rows(plan: &mut ApplyPlan<'_>, client: &Client, global: &Global) ->
         }
     }
     Ok(unread)
+}
+
+async fn stored_rows(
+    client: &Client,
+    table: &str,
+    rows: &[&DeclaredRow],
+    has_shop: bool,
+) -> types::Result<Vec<Option<types::Versioned>>> {
+    let keys: Vec<Bytes> = rows.iter().map(|row| row.key.clone().into()).collect();
+    let mut stored = Vec::from_iter(client.table(table).batch_get(&keys).await?.into_iter().map(|answer| answer.body));
+
+    for (row, stored) in
+        rows.iter().zip(&mut stored).filter(|(row, _)| has_shop && shop_settings::is_setting(table, &row.key))
+    {
+        *stored = Some(shop_settings::read(client, &row.key, &row.text()).await?);
+    }
+    Ok(stored)
 }
 
 /// Adds the steps for rows whose read was refused. Fails unless an earlier step can end the refusal.

@@ -157,12 +157,6 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 
     let seconds = (clock.now() - start).as_secs_f64();
     file.notes.iter().for_each(|text| note(text));
-    if args.table == "orders" && client.admin().table("order_keys").await.is_ok() {
-        note(
-            "the business keys of these rows are not reserved, so `trivet order create` can create them again; \
-             `trivet order import FILE` reserves them",
-        );
-    }
 
     let CheckedFile { rows, repeated, .. } = file;
     ImportSummary { rows, expired, repeated, resumed_after: from.rows, seconds }.print(&args.table, global)?;

@@ -7,7 +7,7 @@ use trivet_base::runtime::sleep;
 use trivet_base::types::{Answer, Kind};
 use trivet_client::Client;
 use trivet_client::orders::schema::{CHECKOUT_TABLES, TIMEOUTS};
-use trivet_client::orders::{Amount, CheckedOut, Checkout, CheckoutJob, Expired, Orders, TimeoutHold};
+use trivet_client::orders::{Amount, CheckedOut, Checkout, CheckoutJob, Expired, Orders};
 
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
@@ -21,8 +21,8 @@ const PAUSE: Duration = Duration::from_secs(1);
 /// Takes the stock of all items, creates an order and puts its jobs, together or not at all.
 ///
 /// This happens once for each business key. If a product is short or the balance is too low, nothing changes and the
-/// command exits with 3. A cancellation returns the stock and the debit. Run `trivet order setup --checkout` first, and
-/// `trivet order expire --on-nodes on` to let unpaid orders expire.
+/// command exits with 3. A cancellation returns the stock and the debit. Run `trivet order setup --checkout` first. The
+/// nodes cancel the order if it is not paid in time.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
     after_help = "Examples:\n  trivet order checkout --user 42 --key cart-17 --amount 12.50 --item p-1:2\n  trivet order checkout --user 42 --key cart-18 --amount 20 --item p-1 --item p-2 --debit 5 --job mails"
@@ -43,14 +43,16 @@ pub struct Args {
 
 /// Cancels checkouts that were not paid in time, and returns their stock and debit.
 ///
-/// With `--on-nodes on`, the nodes do this from now on, and the command ends. Otherwise it runs until it is stopped, and
-/// prints a line for each order that it changes. It can run on several machines, and can be killed at any time.
+/// The nodes do this by themselves, unless you have run the command with `--on-nodes off`. Without an option, it runs until
+/// it is stopped, and prints a line for each order that it changes. It can run on several machines.
 ///
 /// After a restore, a promotion, a recovery from a lost quorum or a rollback of the orders, the timeouts of the earlier
-/// checkouts wait. Enter the payments that the cluster has lost, then run the command with `--release`.
+/// checkouts wait. So do those of an upgraded shop whose nodes ran none.
+///
+/// Move those that were paid to `paid`, then run the command with `--release`.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  trivet order expire --on-nodes on\n  trivet order expire\n  trivet order expire --once\n  trivet order expire --release --dry-run"
+    after_help = "Examples:\n  trivet order expire --on-nodes show\n  trivet order expire --once\n  trivet order expire --release --dry-run"
 )]
 pub struct Expire {
     /// End when no timeout is due; exits with 1 if one has failed
@@ -163,8 +165,7 @@ pub async fn expire(args: Expire, global: &Global) -> Ended {
 
 /// Says that timeouts wait for an operator, if that is so and the caller can find it out.
 pub async fn held_timeouts_note(client: &Client) -> Option<String> {
-    let orders = Orders::new(client.clone());
-    let held = TimeoutHold::new(&orders).ok()?.count().await.ok().filter(|held| *held > 0)?;
+    let held = client.queue(TIMEOUTS).ok()?.held_count().await.ok().filter(|held| *held > 0)?;
     Some(format!(
         "{} of checkouts must wait: enter the lost payments, then run `trivet order expire --release`",
         text::count(held, "timeout")
@@ -173,9 +174,8 @@ pub async fn held_timeouts_note(client: &Client) -> Option<String> {
 
 async fn release(dry_run: bool, client: Client, global: &Global) -> Ended {
     let orders = Orders::new(client.clone());
-    let hold = TimeoutHold::new(&orders)?;
     if dry_run {
-        let unpaid = hold.unpaid().await?;
+        let unpaid = orders.unpaid_while_held().await?;
         if global.json() {
             say!("{}", json!({"unpaid": unpaid, "dry_run": true}));
             return Ok(Exit::Ok);
@@ -189,7 +189,7 @@ async fn release(dry_run: bool, client: Client, global: &Global) -> Ended {
     }
 
     rights::require_writes(&client, &CHECKOUT_TABLES).await?;
-    let released = hold.release().await.map_err(|error| {
+    let released = orders.release_timeouts().await.map_err(|error| {
         let stop = Stop::from(error);
         Stop { message: format!("{}; run the same command again to release the rest", stop.message), ..stop }
     })?;
@@ -202,9 +202,8 @@ async fn release(dry_run: bool, client: Client, global: &Global) -> Ended {
 }
 
 async fn expire_on_nodes(choice: OnNodes, client: Client, global: &Global) -> Ended {
-    let orders = Orders::new(client.clone());
+    let orders = Orders::new(client);
     if choice != OnNodes::Show {
-        rights::require_writes(&client, &CHECKOUT_TABLES).await?;
         orders.expire_on_nodes(choice == OnNodes::On).await?;
     }
 

@@ -1,14 +1,14 @@
 //! `trivet order list` and `trivet order export`: the orders of one user or of the whole shop.
 
 use bytes::Bytes;
-use trivet_client::orders::schema::{INDEX_BY_STATUS, INDEX_BY_TIME, ORDERS_BY_USER};
 use trivet_client::orders::{ListParams, Orders, PAGE_SIZE_MAX, PageParams, Selection, Status};
 
-use super::read::{Freshness, connect_for_view};
+use super::read::{ArchiveChoice, Freshness};
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{output, text, time};
+use crate::scan::FilterArgs;
 
 const LIMIT_DEFAULT: u64 = 50;
 
@@ -20,7 +20,7 @@ const LIMIT_DEFAULT: u64 = 50;
 /// Without a user, the command scans all orders, unless you have run `trivet order setup --index`.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  trivet order list 42\n  trivet order list 42 --status paid --status shipped --limit 10\n  trivet order list 42 --level at-least=117637120008060935 -o json\n  trivet order list --status paid --oldest-first\n  trivet order list --since 2026-01-01 --count"
+    after_help = "Examples:\n  trivet order list 42\n  trivet order list 42 --status paid --status shipped --limit 10\n  trivet order list 42 --level at-least=117637120008060935 -o json\n  trivet order list --status paid --oldest-first\n  trivet order list --step packed --filter 'amount > 100'\n  trivet order list --since 2026-01-01 --count"
 )]
 pub struct Args {
     /// Id of the user [default: all users]
@@ -39,9 +39,6 @@ pub struct Args {
     /// Print only the number of orders
     #[arg(long, conflicts_with_all = ["limit", "page", "oldest_first", "level", "max_source_age"])]
     count: bool,
-    /// With --count: also count archived orders
-    #[arg(long, requires = "count")]
-    with_archived: bool,
     #[command(flatten)]
     freshness: Freshness,
 }
@@ -51,7 +48,7 @@ pub struct Args {
 /// `trivet order import` reads this output.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  trivet order export --with-archived >orders.jsonl\n  trivet order export --status completed --since 2026-01-01 --until 2026-02-01"
+    after_help = "Examples:\n  trivet order export >orders.jsonl\n  trivet order export --status completed --since 2026-01-01 --until 2026-02-01"
 )]
 pub struct Export {
     #[command(flatten)]
@@ -59,12 +56,9 @@ pub struct Export {
     /// Only the orders of this user
     #[arg(long, value_name = "USER")]
     user: Option<String>,
-    /// Also archived orders
-    #[arg(long)]
-    with_archived: bool,
 }
 
-/// Selects orders by status and time.
+/// Selects orders.
 #[derive(Clone, Debug, clap::Args)]
 struct Filter {
     /// Only orders in this status; may be repeated
@@ -76,33 +70,48 @@ struct Filter {
     /// Only orders created before this time, or before this day begins
     #[arg(long, value_name = "TIME", value_parser = time::parse_moment_ms)]
     until: Option<u64>,
+    /// Only orders that are at this named step
+    #[arg(long, value_name = "STEP")]
+    step: Option<String>,
+    #[command(flatten)]
+    fields: FilterArgs,
+    #[command(flatten)]
+    archive: ArchiveChoice,
 }
 
 impl Filter {
-    fn selection(&self, user_id: Option<String>, with_archived: bool) -> Selection {
+    fn suits_list_of_user(&self) -> bool {
+        self.step.is_none() && self.fields.tests.is_empty() && self.archive.choice() != Some(true)
+    }
+
+    fn selection(&self, user_id: Option<String>) -> Selection {
         let mut selection = Selection::all();
         selection.statuses.clone_from(&self.status);
         selection.since_ms = self.since;
         selection.until_ms = self.until;
         selection.user_id = user_id;
-        selection.with_archived = with_archived;
+        selection.with_archived = self.archive.choice() == Some(true);
+        selection.live_only = self.archive.choice() == Some(false);
+        selection.step.clone_from(&self.step);
+        selection.filter.clone_from(&self.fields.tests);
         selection
     }
 }
 
 /// Runs `order list`.
 pub async fn run(args: Args, global: &Global) -> Ended {
-    let views: &[&str] = if args.user.is_some() { &[ORDERS_BY_USER] } else { &[INDEX_BY_TIME, INDEX_BY_STATUS] };
     let token = args.page.as_deref().map(text::unhex).transpose().map_err(Stop::usage)?;
-    let orders = connect_for_view(global, &args.freshness, views).await?;
+    let orders = args.freshness.connect(global).await?;
 
     if args.count {
-        let count = orders.count(&args.filter.selection(args.user, args.with_archived)).await?.body;
+        let count = orders.count(&args.filter.selection(args.user)).await?.body;
         say!("{}", if global.json() { serde_json::json!({"count": count}) } else { count.into() });
         return Ok(Exit::Ok);
     }
     match &args.user {
-        Some(user_id) if !args.oldest_first => list_of_user(&orders, user_id, token, &args, global).await,
+        Some(user_id) if !args.oldest_first && args.filter.suits_list_of_user() => {
+            list_of_user(&orders, user_id, token, &args, global).await
+        }
         _ => list_page(&orders, token, &args, global).await,
     }
 }
@@ -153,13 +162,13 @@ async fn list_of_user(
 
 /// Prints whole orders, and the tokens of the pages before and after them.
 async fn list_page(orders: &Orders, page_token: Option<Bytes>, args: &Args, global: &Global) -> Ended {
-    let mut params = PageParams::of(args.filter.selection(args.user.clone(), false));
+    let mut params = PageParams::of(args.filter.selection(args.user.clone()));
     params.oldest_first = args.oldest_first;
     params.level = args.freshness.level;
     params.page_token = page_token;
     params.page_size = page_size(args.limit);
 
-    let goes_back = params.goes_back();
+    let goes_back = trivet_orders::goes_back(&params);
     let mut answer = orders.page(&params).await?;
     loop {
         let page = &mut answer.body;
@@ -202,7 +211,7 @@ fn say_more(token: &Bytes) {
 /// Runs `order export`.
 pub async fn export(args: Export, global: &Global) -> Ended {
     let orders = Orders::new(global.connect_for_bulk().await?);
-    let selection = args.filter.selection(args.user, args.with_archived);
+    let selection = args.filter.selection(args.user);
 
     let mut token = None;
     loop {

@@ -16,7 +16,8 @@ use trivet_base::runtime::random_u64;
 use trivet_base::types::{Answer, Kind, Timestamp};
 use trivet_client::orders::schema::{self, ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, SetUp};
 use trivet_client::orders::{ARCHIVE_LIMIT_MAX, Amount, ArchiveParams, Archived, Item, NewOrder, Orders, Status};
-use trivet_client::orders::{Created, OwnFields, PLAUSIBLE_TIMES_MS, Submission, Update, new_request_id};
+use trivet_client::orders::{Created, Move, OwnFields, Submission, TransitionParams, Update, new_request_id};
+use trivet_orders::PLAUSIBLE_TIMES_MS;
 
 pub use self::checkout::held_timeouts_note;
 use crate::common::exit::{Ended, Exit, Stop};
@@ -49,10 +50,10 @@ pub enum Verb {
 
 /// Creates the tables and views that orders need. Existing ones are left unchanged.
 ///
-/// Fails if a view with one of the names has another definition, or follows another table.
+/// Fails if a table or view of your own has one of the names.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  trivet order setup\n  trivet order setup --shards 8 --dry-run\n  trivet order setup --checkout --archived-stats"
+    after_help = "Examples:\n  trivet order setup\n  trivet order setup --shards 8 --dry-run\n  trivet order setup --checkout --index"
 )]
 pub struct Setup {
     /// Number of shards that each table starts with [default: 1; busy shards are split automatically]
@@ -61,12 +62,15 @@ pub struct Setup {
     /// Also create the tables product_stock and user_balances and the queue order_timeouts, for `order checkout`
     #[arg(long)]
     checkout: bool,
-    /// Also create the view orders_archive_by_user, for `order stats --with-archived`
+    /// Create the views of the archive; from feature level 6 on, every setup does
     #[arg(long)]
     archived_stats: bool,
-    /// Also create two views with which `order list` needs no scan to list or count the orders of all users
+    /// Also create three views with which `order list` needs no scan to list or count the orders of all users
     #[arg(long)]
     index: bool,
+    /// Also create the view products and its three tables, for `order product`
+    #[arg(long)]
+    products: bool,
     /// Show what would be created; create nothing
     #[arg(long)]
     dry_run: bool,
@@ -331,8 +335,10 @@ async fn setup(args: Setup, global: &Global) -> Ended {
         checkout: args.checkout,
         archived_stats: args.archived_stats,
         index: args.index,
+        products: args.products,
     };
     let made = schema::set_up(&global.connect().await?, &params).await?;
+    let made: Vec<_> = made.iter().map(|(name, made)| (name.as_str(), *made)).collect();
 
     if global.json() {
         say!("{}", render::set_up_json(&made));
@@ -387,8 +393,10 @@ fn say_created(answer: &Answer<Created>, global: &Global) -> Ended {
 }
 
 async fn transition(args: Transition, global: &Global) -> Ended {
-    let update = args.change.into_update(&args.order).moving_to(args.to.as_str());
-    let answer = with_request(connect(global).await?.transition_by(&update).await, &update.request_id)?;
+    let Update { order_id, request_id, who, note, if_version, if_revision, .. } = args.change.into_update(&args.order);
+    let params = TransitionParams { order_id, step: Move { to: args.to, who, note, request_id }, if_version };
+    let moved = connect(global).await?.transition_if(&params, if_revision).await;
+    let answer = with_request(moved, &params.step.request_id)?;
 
     if global.json() {
         say!("{}", render::moved_json(&answer)?);

@@ -2,18 +2,14 @@
 
 use std::time::Duration;
 
-use trivet_base::types::{ReadLevel, Reason};
-use trivet_client::orders::Orders;
-use trivet_client::orders::schema::{self, ARCHIVE_BY_USER, ORDERS_BY_USER, PRODUCTS, USER_STATS};
+use trivet_base::types::ReadLevel;
+use trivet_client::orders::{Orders, TotalsParams};
 
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::levels::parse_level;
 use crate::common::time;
-
-/// Longest wait for the definition of a view.
-const DEFINITION_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How fresh the data must be.
 #[derive(Clone, Debug, clap::Args)]
@@ -24,6 +20,31 @@ pub struct Freshness {
     /// Fail if the answer may be further than this behind the database or topic that feeds it through a link
     #[arg(long, value_name = "AGE", value_parser = time::parse_duration)]
     max_source_age: Option<Duration>,
+}
+
+impl Freshness {
+    /// Connects to the cluster, for reads with this bound on the source age.
+    pub async fn connect(&self, global: &Global) -> Ended<Orders> {
+        Ok(super::connect(global).await?.max_source_age(self.max_source_age))
+    }
+}
+
+/// Whether a command concerns the archived orders.
+#[derive(Clone, Debug, clap::Args)]
+pub struct ArchiveChoice {
+    /// Also archived orders; totals, counts and exports have them by default
+    #[arg(long)]
+    with_archived: bool,
+    /// Only orders that are not archived; lists have only these by default
+    #[arg(long, conflicts_with = "with_archived")]
+    live_only: bool,
+}
+
+impl ArchiveChoice {
+    /// `None` for the default of the command.
+    pub fn choice(&self) -> Option<bool> {
+        (self.with_archived || self.live_only).then_some(self.with_archived)
+    }
 }
 
 /// Shows an order, live or archived. Exits with 3 if it does not exist.
@@ -56,17 +77,16 @@ pub struct Trace {
     freshness: Freshness,
 }
 
-/// Shows the number and total amount of a user's orders, without cancelled and refunded ones, from the view user_stats.
+/// Shows the number and total amount of a user's orders, without cancelled and refunded ones.
 ///
-/// If orders name a currency, each currency has its own total.
+/// Archived orders count too. If orders name a currency, each currency has its own total.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet order stats 42 --level max-age=5s")]
 pub struct Stats {
     /// Id of the user
     user: String,
-    /// Also count archived orders; needs `trivet order setup --archived-stats`
-    #[arg(long)]
-    with_archived: bool,
+    #[command(flatten)]
+    archive: ArchiveChoice,
     #[command(flatten)]
     freshness: Freshness,
 }
@@ -74,8 +94,8 @@ pub struct Stats {
 /// Shows a product: its base data, specification and price, joined in the view products. Exits with 3 if it does not
 /// exist.
 ///
-/// To add or change a product, write JSON documents with a product_id to the tables product_base, product_spec and
-/// product_price.
+/// It needs `trivet order setup --products`. To add or change a product, write JSON documents with a product_id to the
+/// tables product_base, product_spec and product_price.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
     after_help = "Examples:\n  trivet put product_base p-1 '{\"product_id\": \"p-1\", \"name\": \"Tea\"}'\n  trivet order product p-1"
@@ -87,19 +107,9 @@ pub struct Product {
     freshness: Freshness,
 }
 
-/// Connects to the cluster to read a view. Refuses a view that would give wrong answers.
-pub async fn connect_for_view(global: &Global, freshness: &Freshness, views: &[&str]) -> Ended<Orders> {
-    let client = global.connect().await?;
-    match schema::check_views(&client.admin().within(DEFINITION_TIMEOUT), views).await {
-        Err(error) if error.reason == Reason::TableExists => Err(Stop::error(error.message)),
-        // The view may be readable although its definition is not.
-        _ => Ok(Orders::new(client).max_source_age(freshness.max_source_age)),
-    }
-}
-
 /// Runs `order get`.
 pub async fn get(args: Get, global: &Global) -> Ended {
-    let orders = super::connect(global).await?.max_source_age(args.freshness.max_source_age);
+    let orders = args.freshness.connect(global).await?;
     let answer = match args.key {
         Some(key) => orders.get_by_key(&key, args.freshness.level).await?,
         None => orders.get(&args.order.unwrap_or_default(), args.freshness.level).await?,
@@ -115,7 +125,7 @@ pub async fn get(args: Get, global: &Global) -> Ended {
 
 /// Runs `order trace`.
 pub async fn trace(args: Trace, global: &Global) -> Ended {
-    let orders = super::connect(global).await?.max_source_age(args.freshness.max_source_age);
+    let orders = args.freshness.connect(global).await?;
     let answer = orders.get(&args.order, args.freshness.level).await?;
     for step in answer.body.order.trace.iter().filter(|_| global.json()) {
         say!("{}", serde_json::to_string(step).map_err(|error| Stop::error(error.to_string()))?);
@@ -128,41 +138,22 @@ pub async fn trace(args: Trace, global: &Global) -> Ended {
 
 /// Runs `order stats`.
 pub async fn stats(args: Stats, global: &Global) -> Ended {
-    let user = &args.user;
-    let level = args.freshness.level;
-    let answer = if args.with_archived {
-        let orders = connect_for_view(global, &args.freshness, &[ORDERS_BY_USER, ARCHIVE_BY_USER]).await?;
-        orders.totals_with_archived(user, level).await?
-    } else {
-        connect_for_view(global, &args.freshness, &[USER_STATS]).await?.totals(user, level).await?
-    };
+    let mut params = TotalsParams::of(&args.user, args.freshness.level);
+    params.with_archived = args.archive.choice();
+    let answer = args.freshness.connect(global).await?.totals_by(&params).await?;
 
-    if answer.body.may_mix_currencies {
-        eprintln!(
-            "warning: if orders name currencies, the sums add them all: keeping them apart needs read on {ORDERS_BY_USER}"
-        );
-    }
     if global.json() {
         say!("{}", render::stats_json(&answer));
     } else {
         say_text!("{}", render::stats(&answer));
-        if answer.body.credited.is_none() {
-            let remedy = match args.with_archived {
-                true => "that needs the right to read orders and orders_archive",
-                false => "to count them, drop the view user_stats and run `trivet order setup`",
-            };
-            eprintln!("the amounts of credit notes are not counted: {remedy}");
-        }
     }
     Ok(Exit::Ok)
 }
 
 /// Runs `order product`.
 pub async fn product(args: Product, global: &Global) -> Ended {
-    let answer = connect_for_view(global, &args.freshness, &[PRODUCTS])
-        .await?
-        .product(&args.product, args.freshness.level)
-        .await?;
+    let answer = args.freshness.connect(global).await?.product(&args.product, args.freshness.level).await?;
+
     if global.json() {
         say!("{}", render::product_json(&answer)?);
     } else {

@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 use trivet_base::types::{Answer, Header};
-use trivet_client::orders::schema::{self, Made};
+use trivet_client::orders::Made;
 use trivet_client::orders::{
     Archived, Created, CurrencyTotals, Found, Listed, Moved, Order, OrderPage, Product, Step, Steps, Totals, Updated,
 };
@@ -390,7 +390,7 @@ pub fn product(answer: &Answer<Product>) -> String {
 }
 
 fn kind(name: &str) -> &'static str {
-    if schema::is_view(name) { "view" } else { "table" }
+    if trivet_orders::is_view(name) { "view" } else { "table" }
 }
 
 /// Output of `order setup` as JSON.

@@ -450,6 +450,10 @@ impl Admin {
         let present = desired == Presence::Present;
         let topologies = &self.core.topologies;
         let deadline = self.core.clock.now() + MAP_WAIT_MAX;
+        if let Some(node) = &self.core.own_node {
+            // The change is made. If the node cannot learn of it now, its next request for the table tries again.
+            return node.catch_up(deadline).await.unwrap_or_default();
+        }
 
         while self.core.clock.now() < deadline {
             if topologies.current().as_ref().is_some_and(|map| map.table(name).is_some() == present) {

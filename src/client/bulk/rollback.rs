@@ -94,7 +94,7 @@ impl Table {
             let text = format!("{} is a view, whose rows follow from its sources: roll those back", self.name());
             return Err(Error::new(Reason::ReadOnlyTable, text));
         }
-        if let Some(member) = descriptor.protection().filter(|_| !self.origin.overrides_protection) {
+        if let Some(member) = descriptor.reserved_for().filter(|_| !self.origin.overrides_protection) {
             let text = format!(
                 "the table {name} belongs to the service {}, whose tables are only rolled back whole and together: run \
                  `trivet rollback {name} --all`",
@@ -134,7 +134,8 @@ impl Table {
 
 impl Rollback {
     /// Leaves the keys of some differences as they are.
-    pub(crate) fn leaving_out(self, is_left_out: fn(&Difference) -> bool) -> Rollback {
+    #[doc(hidden)]
+    pub fn leaving_out(self, is_left_out: fn(&Difference) -> bool) -> Rollback {
         Rollback { is_left_out, ..self }
     }
 

@@ -219,16 +219,13 @@ impl Ask for TableRequests {
     }
 
     fn layout(&self) -> Result<Layout> {
-        let map = self.table.core.topologies.current();
-        let entry = map.as_ref().and_then(|map| map.table(&self.table.name).cloned());
-
         let gone = || {
             Error::new(
                 Reason::UnknownTable,
                 format!("there is no table '{}': create it first, or check the name", self.table.name),
             )
         };
-        entry.map(|entry| entry.layout.clone()).ok_or_else(gone)
+        self.table.core.layout(&self.table.name).ok_or_else(gone)
     }
 }
 

@@ -53,7 +53,6 @@ impl Act {
 /// A call as received by a fake node.
 #[derive(Clone, Debug)]
 pub(crate) struct ReceivedCall {
-    pub(crate) table: String,
     pub(crate) request: Request,
     pub(crate) forwarded: bool,
     pub(crate) timeout: Option<Duration>,
@@ -206,9 +205,9 @@ impl SharedState {
         let text = |name| question.metadata().get(name).and_then(|value| value.to_str().ok()).map(str::to_owned);
         let importance = Importance::Metadata(text(CLASS_HEADER), text(USER_HEADER));
         let decoded = question.into_inner().decode(&Limits::default());
-        let (table, request) = decoded.map_err(|error| to_status(&error))?;
+        let (_, request) = decoded.map_err(|error| to_status(&error))?;
 
-        let result = match self.act(ReceivedCall { table, request, forwarded: false, timeout: None, importance }) {
+        let result = match self.act(ReceivedCall { request, forwarded: false, timeout: None, importance }) {
             Act::Answer(result) => result,
             Act::Later(pause, result) => {
                 trivet_base::runtime::sleep(pause).await;
@@ -314,8 +313,7 @@ impl Kv for SharedState {
                     let id = call.id;
                     let single = call.single;
                     let act = match call.question {
-                        Ok((table, request)) => state.act(ReceivedCall {
-                            table,
+                        Ok((_, request)) => state.act(ReceivedCall {
                             request,
                             forwarded: call.forwarded,
                             timeout: call.patience,

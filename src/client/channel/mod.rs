@@ -34,7 +34,6 @@ mod tests;
 mod transport;
 pub(crate) mod unary;
 
-use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
@@ -97,8 +96,6 @@ pub(crate) struct CallOptions {
     pub overrides_protection: bool,
     /// A read of one key gets an empty value if the key has this version.
     pub unless_version: Option<Timestamp>,
-    /// Rules see this address instead of that of the connection.
-    pub address: Option<IpAddr>,
 }
 
 struct ConnectionInner {
@@ -137,6 +134,14 @@ impl Connection {
         let latency_us = AtomicU64::new(0);
         let drawn = AtomicU64::new(0);
         Connection { handle: Arc::new(ConnectionInner { transport, started, latency_us, drawn }) }
+    }
+
+    /// The connection of a node to its own administrative services. It has no pipelined stream.
+    pub(crate) fn inside(services: wire::Channel, clock: Clock) -> Connection {
+        let connection = Connection::new("this node", clock);
+        connection.handle.started.store(true, Ordering::Relaxed);
+        connection.transport().use_channel(services);
+        connection
     }
 
     /// The node's address, as given to [`Connection::new`].
@@ -288,6 +293,29 @@ impl Connection {
         }
     }
 
+    /// Sends the call of a service over the pipelined stream, and returns its encoded response. `call` lacks its timeout.
+    pub(crate) async fn call_pipelined_service(
+        &self,
+        call: v1::Call,
+        rank: Rank,
+        is_change: bool,
+        deadline: Instant,
+    ) -> Result<Bytes> {
+        let transport = self.started();
+        let timeout = deadline.saturating_duration_since(transport.clock.now());
+        if timeout.is_zero() {
+            return Err(late(transport));
+        }
+
+        let call = v1::Call { deadline_ms: wire::encode_timeout(timeout), ..call };
+        let weight = checked_weight(prost::Message::encoded_len(&call))?;
+        match transport.flight.submit(call, weight, is_change, deadline, rank)?.await?.answer {
+            Some(v1::answer::Answer::Service(response)) => Ok(response),
+            Some(v1::answer::Answer::Failure(failure)) => Err(wire::error_of_failure(failure, is_change)),
+            _ => Err(Error::internal("unexpected response: not that of a service")),
+        }
+    }
+
     fn transport(&self) -> &Arc<Transport> {
         &self.handle.transport
     }
@@ -303,7 +331,7 @@ impl Connection {
 }
 
 /// Encodes a call, without its id.
-pub(crate) fn encode_call(
+fn encode_call(
     table: TableRef<'_>,
     request: &Request,
     timeout: Duration,
@@ -313,9 +341,6 @@ pub(crate) fn encode_call(
     let mut call = wire::encode_call(0, table, request, timeout, options.forwarded);
     call.beyond_cut = options.beyond_cut;
     call.overrides_protection = options.overrides_protection;
-    if let Some(address) = options.address {
-        call.caller_address = address.to_string();
-    }
     if let Some(wire::proto::v1::call::Call::Get(get)) = &mut call.call {
         get.unless_version = options.unless_version.map(|version| version.0);
     }
@@ -337,7 +362,7 @@ fn late(transport: &Transport) -> Error {
 }
 
 /// Returns an upper estimate of the size of a request on the wire. Fails if the request is too large for any server.
-pub(crate) fn estimate_bytes(request: &Request) -> Result<usize> {
+fn estimate_bytes(request: &Request) -> Result<usize> {
     /// Upper bound for the protobuf tags, lengths and numbers that accompany one key and its value.
     const OVERHEAD_BYTES: usize = 48;
     let tested = |condition: &Condition| condition.key.len() + condition.test.bytes() + OVERHEAD_BYTES;
@@ -362,7 +387,10 @@ pub(crate) fn estimate_bytes(request: &Request) -> Result<usize> {
         Request::Claim(claim) => claim.start.len() + OVERHEAD_BYTES,
         Request::Feed(feed) => feed.bytes() + OVERHEAD_BYTES * (2 + feed.rows.len()),
     };
+    checked_weight(weight)
+}
 
+fn checked_weight(weight: usize) -> Result<usize> {
     if weight > CALL_BYTES_MAX {
         let text = format!(
             "the request has {weight} bytes, but servers accept at most {CALL_BYTES_MAX}: split it into smaller ones"

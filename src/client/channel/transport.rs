@@ -106,6 +106,11 @@ impl Transport {
         Transport { address, clock, flight, meant, credentials, rules, state, closed: CancellationToken::new() }
     }
 
+    /// Makes unary calls use a channel that needs no tasks.
+    pub(super) fn use_channel(&self, channel: Channel) {
+        self.state.send_replace(TransportState::Up(channel));
+    }
+
     /// Stops the tasks, and ends the pipelined stream, which would keep the socket open.
     pub(super) fn close(&self) {
         self.closed.cancel();

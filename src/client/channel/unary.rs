@@ -5,7 +5,7 @@ use std::error::Error as _;
 use tonic::{ConnectError, Request as Message, Response as Reply, Status};
 use trivet_base::runtime::Instant;
 use trivet_base::types::{
-    Allowance, Check, Class, Error, Request, Response, Result, Timestamp, TraceParent, percent_encoded,
+    Allowance, Check, Class, Error, Reason, Request, Response, Result, Timestamp, TraceParent, percent_encoded,
 };
 use trivet_wire::proto::v1::{self, call::Call, kv_client::KvClient};
 use trivet_wire::unary::call_method;
@@ -24,9 +24,6 @@ pub(crate) enum CallKind {
     /// Without a response, the call fails with `RESULT_UNDETERMINED`.
     Write,
 }
-
-/// The result of a call of a generated gRPC client.
-pub(crate) type UnaryReply<A> = Result<Reply<A>, Status>;
 
 impl Connection {
     /// Sends `request` for `table` as a unary call. The errors are those of [`Connection::call`]. A write without a
@@ -90,7 +87,7 @@ impl Connection {
             Some(Call::Changes(message)) => {
                 into_result(kv.changes_page(data_message(message, timeout, origin)?).await, kind)?.try_into()
             }
-            None => Err(Error::internal("the request was not encoded as a call")),
+            Some(Call::Service(_)) | None => Err(Error::internal("the request was not encoded as a call")),
         }
     }
 
@@ -114,14 +111,27 @@ impl Connection {
         into_result(call_method(channel, message).await, CallKind::Read).map(Into::into)
     }
 
-    /// Makes a call of any service that may change something.
-    pub(crate) async fn call_service<A, F: Future<Output = UnaryReply<A>>>(
+    /// Makes a unary call of the method with this path.
+    pub(crate) async fn call_unary_service<Q, A>(
         &self,
+        origin: &CallOrigin,
+        method: &'static str,
+        request: Q,
+        kind: CallKind,
         deadline: Instant,
-        call: impl FnOnce(Channel) -> F,
-    ) -> Result<A> {
-        let (channel, _) = self.channel(deadline).await?;
-        into_result(call(channel).await, CallKind::Write)
+    ) -> Result<A>
+    where
+        Q: prost::Message + 'static,
+        A: prost::Message + Default + 'static,
+    {
+        let (channel, timeout) = self.channel(deadline).await?;
+        let message = self.with_seen(data_message(request, timeout, origin)?);
+
+        let mut grpc = tonic::client::Grpc::new(channel).max_decoding_message_size(trivet_wire::RESPONSE_BYTES_MAX);
+        let unready = |error| Error::new(Reason::NotReady, format!("{} takes no calls ({error})", self.address()));
+        grpc.ready().await.map_err(unready)?;
+        let path = tonic::codegen::http::uri::PathAndQuery::from_static(method);
+        into_result(grpc.unary(message, path, tonic_prost::ProstCodec::default()).await, kind)
     }
 
     /// Waits for the channel. Returns it with the time that remains until the deadline.

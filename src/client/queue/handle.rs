@@ -90,6 +90,12 @@ impl Queue {
         Queue { rows: self.rows.called_from(address), ..self }
     }
 
+    /// Returns a handle whose calls have the class, the end user and the address of those of a client.
+    #[doc(hidden)]
+    pub fn called_like(&self, client: &Client) -> Queue {
+        self.called_by(client.origin.class, client.origin.user.as_deref()).called_from(client.origin.address)
+    }
+
     /// Returns a handle whose takes do not create the queue. They find no job until a put has created it.
     pub fn existing(&self) -> Queue {
         Queue { take_creates: false, ..self.clone() }

@@ -15,6 +15,8 @@ use super::table::{CONFLICTS_MAX, contended};
 
 /// The kind of the rows that mark held jobs. Their values are empty.
 const HELD: &str = "held";
+/// Maximum number of held jobs that are counted in one lane.
+const COUNTED_MAX: usize = 4_096;
 /// The kinds of the rows through which workers find jobs.
 const SCHEDULES: [&str; 2] = ["due", "priority"];
 
@@ -34,12 +36,14 @@ pub fn schedule_bounds() -> Vec<ScanBounds> {
 }
 
 /// The keys of all rows that hold jobs, as bounds of scans.
-pub(crate) fn held_bounds() -> Vec<ScanBounds> {
+#[doc(hidden)]
+pub fn held_bounds() -> Vec<ScanBounds> {
     bounds_of(HELD).collect()
 }
 
 /// The key of the job that a row of a schedule, or a row that holds a job, refers to.
-pub(crate) fn indexed_job(key: &[u8]) -> Option<&str> {
+#[doc(hidden)]
+pub fn indexed_job(key: &[u8]) -> Option<&str> {
     let (kind, rest) = std::str::from_utf8(key).ok()?.split_once("/{")?;
     let (_lane, rest) = rest.split_once('}')?;
     match kind {
@@ -51,7 +55,8 @@ pub(crate) fn indexed_job(key: &[u8]) -> Option<&str> {
 }
 
 /// The operations that store a new job as a held one.
-pub(crate) fn putting_held(new: NewJob, now_ms: u64) -> Result<Vec<Operation>> {
+#[doc(hidden)]
+pub fn putting_held(new: NewJob, now_ms: u64) -> Result<Vec<Operation>> {
     Ok(holding(None, &new.checked(now_ms)?).operations)
 }
 
@@ -81,7 +86,8 @@ fn holding(old: Option<&Job>, new: &Job) -> Write {
 
 impl Queue {
     /// Holds a waiting or leased job. Does nothing to any other.
-    pub(crate) async fn hold(&self, key: &str) -> Result<()> {
+    #[doc(hidden)]
+    pub async fn hold(&self, key: &str) -> Result<()> {
         for _ in 0..CONFLICTS_MAX {
             let Some(job) = self.stored(key).await?.filter(|job| job.state.is_scheduled()) else { return Ok(()) };
             if self.rows.write(holding(Some(&job), &job)).await?.applied {
@@ -92,7 +98,8 @@ impl Queue {
     }
 
     /// Stores a held job, unless a waiting or leased job has its key.
-    pub(crate) async fn put_held(&self, new: NewJob) -> Result<()> {
+    #[doc(hidden)]
+    pub async fn put_held(&self, new: NewJob) -> Result<()> {
         let new = new.checked(self.now_ms())?;
         for _ in 0..CONFLICTS_MAX {
             let old = self.stored(&new.key).await?;
@@ -105,7 +112,8 @@ impl Queue {
     }
 
     /// Those of these keys that no waiting, leased or held job has.
-    pub(crate) async fn lacking(&self, keys: Vec<String>) -> Result<Vec<String>> {
+    #[doc(hidden)]
+    pub async fn lacking(&self, keys: Vec<String>) -> Result<Vec<String>> {
         let found = self.rows.get_all(keys.iter().map(|key| rows::job_key(key)).collect()).await?;
 
         let mut lacking = Vec::new();
@@ -118,13 +126,26 @@ impl Queue {
         Ok(lacking)
     }
 
+    /// The number of held jobs. It stops at [`COUNTED_MAX`] in each lane.
+    #[doc(hidden)]
+    pub async fn held_count(&self) -> Result<usize> {
+        let mut count = 0;
+        for bounds in held_bounds() {
+            let request = trivet_base::types::ScanRequest { bounds, rows_max: COUNTED_MAX, ..Default::default() };
+            count += self.rows.page(request).await?.body.rows.len();
+        }
+        Ok(count)
+    }
+
     /// Whether the job with this key is held.
-    pub(crate) async fn is_held(&self, key: &str) -> Result<bool> {
+    #[doc(hidden)]
+    pub async fn is_held(&self, key: &str) -> Result<bool> {
         Ok(self.rows.get(key_of_hold(key)).await?.is_some())
     }
 
     /// Ends the hold of a job, and schedules the job unless it has ended.
-    pub(crate) async fn end_hold(&self, key: &str) -> Result<()> {
+    #[doc(hidden)]
+    pub async fn end_hold(&self, key: &str) -> Result<()> {
         let lane = Lane::for_job(key);
         for _ in 0..CONFLICTS_MAX {
             let mut write = Write::default();

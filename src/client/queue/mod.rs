@@ -69,7 +69,8 @@ mod work;
 pub use expiry::Expiry;
 pub use handle::{Queue, queue_of_table, table_of_queue};
 pub use head::head_keys;
-pub(crate) use hold::{held_bounds, indexed_job, putting_held};
+#[doc(hidden)]
+pub use hold::{held_bounds, indexed_job, putting_held};
 pub use hold::{held_key, is_held_key, schedule_bounds};
 pub use inspect::{Counts, DEAD_PAGE_MAX, DeadLetters};
 pub use job::{
@@ -79,7 +80,8 @@ pub use job::{
 pub use lease::{Acquired, LEASES_TABLE, Lease, Leases, portable_lease};
 pub use priority::is_announcement;
 pub use receive::{Credit, Receiver};
-pub(crate) use rows::job_in_row;
+#[doc(hidden)]
+pub use rows::{job_in_row, job_key};
 pub use take::{TAKE_MAX, Take};
 pub use transact::next_attempt_id;
 pub use work::{CONCURRENCY_MAX, Handled, Work};

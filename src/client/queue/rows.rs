@@ -141,7 +141,7 @@ impl JobSummary {
 }
 
 /// The key of a job's row.
-pub(super) fn job_key(key: &str) -> Bytes {
+pub fn job_key(key: &str) -> Bytes {
     Lane::for_job(key).key("job", key)
 }
 
@@ -187,7 +187,7 @@ fn split(key: &str, row: &Versioned) -> Result<(JobSummary, Bytes)> {
 }
 
 /// The job in a row of a queue's table. `None` for all other rows.
-pub(crate) fn job_in_row(key: &[u8], row: Versioned) -> Option<Job> {
+pub fn job_in_row(key: &[u8], row: Versioned) -> Option<Job> {
     let (_lane, job) = std::str::from_utf8(key).ok()?.strip_prefix("job/{")?.split_once('}')?;
     decode(job, row).ok()
 }

@@ -1,11 +1,12 @@
 //! Runs one call: selects a node for each attempt and retries until the deadline.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use futures::future::{Either, select};
 use parking_lot::Mutex;
+use trivet_base::keyspace::Layout;
 use trivet_base::limits::RetryBudget;
 use trivet_base::runtime::{self, Clock, Instant, random_u64};
 use trivet_base::types::{
@@ -56,15 +57,15 @@ pub(crate) struct Core {
     pub(crate) flights: Flights,
     pub(crate) window: UnaryWindow,
     /// Set in the client of a node.
-    pub(crate) own_node: OnceLock<OwnNode>,
+    pub(crate) own_node: Option<Arc<dyn OwnNode>>,
     client: u64,
     sequence: AtomicU64,
     /// Counts the calls without a user, to draw a rank for each.
-    drawn: AtomicU64,
-    budget: Mutex<RetryBudget>,
+    pub(super) drawn: AtomicU64,
+    pub(super) budget: Mutex<RetryBudget>,
     /// Limits the retries of calls that were refused because of overload. They would prolong it. Each class has its own
     /// budget, so that refused bulk work cannot use up the retries of critical calls.
-    refused: [Mutex<RetryBudget>; 3],
+    pub(super) refused: [Mutex<RetryBudget>; 3],
 }
 
 trivet_base::thread_safe!(
@@ -92,7 +93,12 @@ impl Drop for Core {
 }
 
 impl Core {
-    pub(crate) fn new(topologies: Arc<Topologies>, options: Options, clock: Clock) -> Core {
+    pub(crate) fn new(
+        topologies: Arc<Topologies>,
+        options: Options,
+        clock: Clock,
+        own_node: Option<Arc<dyn OwnNode>>,
+    ) -> Core {
         let ratio = RETRY_PERCENT / 100.0;
         let now = clock.now();
         let budget = Mutex::new(RetryBudget::new(ratio, RETRY_BURST, now));
@@ -117,7 +123,7 @@ impl Core {
             hot,
             flights,
             window,
-            own_node: OnceLock::new(),
+            own_node,
             client,
             sequence,
             drawn,
@@ -139,7 +145,18 @@ impl Core {
     /// Whether a table is a view, according to the newest cluster map. False if the map lacks the table. That is safe,
     /// because the node also recognizes views.
     pub(crate) fn is_view(&self, table: &str) -> bool {
+        if let Some(node) = &self.own_node {
+            return node.directory().table_by_name(table).is_some_and(|entry| entry.descriptor.view.is_some());
+        }
         self.topologies.current().as_ref().and_then(|map| map.table(table)).is_some_and(|entry| entry.is_view)
+    }
+
+    /// How the keys of a table are encoded, according to the newest cluster map.
+    pub(crate) fn layout(&self, table: &str) -> Option<Layout> {
+        match &self.own_node {
+            Some(node) => node.directory().table_by_name(table).map(|entry| entry.layout.clone()),
+            None => self.topologies.current().as_ref()?.table(table).map(|entry| entry.layout.clone()),
+        }
     }
 
     /// The shard that owns a key, and the shard's epoch, according to the newest cluster map.
@@ -185,6 +202,10 @@ impl Core {
         origin: &CallOrigin,
         deadline: Instant,
     ) -> Result<Response> {
+        if let Some(node) = &self.own_node {
+            return self.execute_inside(&**node, table, request, origin, deadline).await;
+        }
+
         let (level, repeatable) = level_and_repeatability(request);
         let is_read = matches!(request, Request::Read(_) | Request::Scan(_) | Request::Changes(_));
 
@@ -235,10 +256,7 @@ impl Core {
             let result = if is_pipelined {
                 let table = TableRef { name: table, id: Some(target.table) };
                 let (caller, options) = self.caller_and_options(request, origin, ruled);
-                match self.own_node.get().filter(|own| own.id == target.node) {
-                    Some(own) => Box::pin(own.call(table, request, until, caller, options)).await,
-                    None => target.connection.call_with(table, request, until, caller, options).await,
-                }
+                target.connection.call_with(table, request, until, caller, options).await
             } else {
                 // Boxed, so that this large future does not enlarge that of every pipelined call.
                 Box::pin(target.connection.call_unary_for(origin, table, request, until)).await
@@ -263,26 +281,41 @@ impl Core {
                 Err(error) => error,
             };
 
-            match self.after_failure(error, &target, until, &mut retries) {
-                AfterFailure::Fail(error) => return Err(error),
-                AfterFailure::Again => self.spend(&mut retries, &target, deadline).await,
-                AfterFailure::Refresh => {
-                    self.topologies.newer(target.seen, deadline).await;
-                    self.spend(&mut retries, &target, deadline).await;
-                }
-                AfterFailure::Pause(pause) => {
-                    target.pause(pause).await;
-                    self.spend(&mut retries, &target, deadline).await;
-                }
-                AfterFailure::BackOff(pause) => self.back_off(refused, pause, &mut retries).await,
-            }
-
-            now = self.clock.now();
-            if retries.is_late(now) {
-                return Err(retries.give_up());
-            }
-            ::metrics::counter!(metrics::RETRIES).increment(1);
+            now = Box::pin(self.prepare_retry(error, &target, until, &mut retries, refused, deadline)).await?;
         }
+    }
+
+    /// Waits until the next attempt may begin, and returns that time. Otherwise returns the final error of the call.
+    /// `until` is the end of the failed attempt's time, and `refused` the budget of the call's class.
+    pub(super) async fn prepare_retry(
+        &self,
+        error: Error,
+        target: &AttemptTarget,
+        until: Instant,
+        retries: &mut RetryState,
+        refused: &Mutex<RetryBudget>,
+        deadline: Instant,
+    ) -> Result<Instant> {
+        match self.after_failure(error, target, until, retries) {
+            AfterFailure::Fail(error) => return Err(error),
+            AfterFailure::Again => self.spend(retries, target, deadline).await,
+            AfterFailure::Refresh => {
+                self.topologies.newer(target.seen, deadline).await;
+                self.spend(retries, target, deadline).await;
+            }
+            AfterFailure::Pause(pause) => {
+                target.pause(pause).await;
+                self.spend(retries, target, deadline).await;
+            }
+            AfterFailure::BackOff(pause) => self.back_off(refused, pause, retries).await,
+        }
+
+        let now = self.clock.now();
+        if retries.is_late(now) {
+            return Err(retries.give_up());
+        }
+        ::metrics::counter!(metrics::RETRIES).increment(1);
+        Ok(now)
     }
 
     /// The context that a pipelined attempt sends with its request. `ruled` is the class that a rule gives the request.
@@ -304,7 +337,6 @@ impl Core {
             beyond_cut: origin.beyond_cut,
             overrides_protection: origin.overrides_protection,
             unless_version: origin.unless_version,
-            address: origin.address,
         };
         (caller, options)
     }
@@ -386,10 +418,8 @@ impl Core {
         let Some(entry) = map.table(table) else { return Ok(None) };
         let (shard, state) = entry.locate(anchor).map_err(|error| retries.last_word(error))?;
 
-        let own_node = self.own_node.get().map(|own| own.id);
         let endpoints = self.topologies.unlisted_endpoints(map);
-        let endpoints = if own_node.is_some() { endpoints.none() } else { endpoints };
-        let place = ClientPlace { zone: self.options.zone.as_deref(), own_node, endpoints };
+        let place = ClientPlace { zone: self.options.zone.as_deref(), endpoints };
 
         let nobody = || Error::new(Reason::NotReady, "the cluster's topology names no node: try again later");
         let (node, connection) = choose(map, shard, state, requirements, place, self.topologies.rules(), retries)
@@ -538,6 +568,24 @@ fn first_header(response: &Response) -> Option<&Header> {
 }
 
 impl AttemptTarget {
+    /// A healthy node for a call that concerns no known shard.
+    pub(super) fn anywhere(topologies: &Topologies) -> AttemptTarget {
+        AttemptTarget {
+            node: NodeId(0),
+            connection: topologies.connections().into_iter().next().expect("a client has an endpoint"),
+            state: Arc::new(ShardState::new()),
+            shard: ShardId::default(),
+            table: TableId(0),
+            responses_seen: 0,
+            seen: topologies.ended(),
+        }
+    }
+
+    /// Whether the attempt was sent for this shard.
+    pub(super) fn is_for(&self, shard: ShardId) -> bool {
+        self.shard == shard
+    }
+
     /// Whether this is the shard's leader and has responded to other calls since this target was selected. If a call
     /// times out nevertheless, the node is busy.
     fn is_leader_alive(&self) -> bool {

@@ -40,11 +40,6 @@ impl<'a> UnlistedEndpoints<'a> {
         UnlistedEndpoints { addresses, pool }
     }
 
-    /// No endpoints, for a client that reaches the nodes as they reach each other.
-    pub(crate) fn none(self) -> UnlistedEndpoints<'a> {
-        UnlistedEndpoints { addresses: &[], ..self }
-    }
-
     /// The connections. `turn` selects the first one.
     pub(crate) fn connections(self, turn: usize) -> impl Iterator<Item = Connection> + 'a {
         let count = self.addresses.len();

@@ -75,6 +75,11 @@ pub(crate) enum Anchor<'a> {
 }
 
 impl ClusterMap {
+    /// Whether any table of the map has this shard.
+    pub(crate) fn has_shard(&self, shard: ShardId) -> bool {
+        self.tables.values().any(|table| table.states.contains_key(&shard))
+    }
+
     /// Builds the cluster map from a topology. Tables with missing shards are omitted. The shard states, and the
     /// connections of the nodes that are still in the cluster, are taken over from the previous map.
     pub(crate) fn new(
@@ -211,7 +216,7 @@ impl MappedTable {
 }
 
 impl ShardState {
-    fn new() -> ShardState {
+    pub(super) fn new() -> ShardState {
         ShardState {
             leader: AtomicU64::new(NO_LEADER),
             responses: AtomicU64::new(0),

@@ -7,7 +7,7 @@
 //! - `endpoints` carries the calls of a client that cannot reach the nodes at their own addresses.
 //! - `known_rules` holds the rules of operators, which can change the class of a call.
 //! - `window` limits the unary calls in progress.
-//! - `own_node` lets a client inside a node call that node without a connection.
+//! - `own_node` is the client inside a node, which leaves all of this to its node.
 //! - `service_calls` lets such a client send a whole call of a service to the leader of a key.
 
 pub mod core;
@@ -18,6 +18,6 @@ pub mod own_node;
 pub mod pool;
 pub mod replicas;
 pub mod retry;
-mod service_calls;
+pub(crate) mod service_calls;
 pub mod topologies;
 pub mod window;

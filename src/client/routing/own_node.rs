@@ -1,69 +1,108 @@
-//! Calls from a client inside a node to that same node. They need no connection.
+//! The client inside a node. It has no map and no connection: its node routes each request, and retries it.
 
+use std::net::IpAddr;
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
-use trivet_base::runtime::{Clock, Instant, timeout_at, yield_now};
-use trivet_base::types::{Error, NodeId, Reason, Request, Response, Result, TableRef};
-use trivet_wire::proto::v1;
+use trivet_base::catalog::Directory;
+use trivet_base::runtime::{Clock, Instant, yield_now};
+use trivet_base::types::{Rank, Request, Response, Result, TraceParent};
+use trivet_wire::Channel;
 
-use crate::channel::{CallOptions, SWEEP, encode_call, estimate_bytes};
-use crate::{Caller, Client};
-
-/// Executes a call as if it had arrived on a pipelined stream.
-type Serve = dyn Fn(Box<v1::Call>) -> BoxFuture<'static, v1::Answer> + Send + Sync;
+use super::core::Core;
+use super::topologies::Topologies;
+use crate::origin::CallOrigin;
+use crate::{Client, Options};
 
 /// The node in whose process a client runs.
-pub(crate) struct OwnNode {
-    pub id: NodeId,
-    serve: Arc<Serve>,
-    clock: Clock,
+pub trait OwnNode: Send + Sync {
+    /// Checks and executes a request with all rights. Rules apply as if the caller had sent it.
+    fn execute<'a>(&'a self, call: OwnCall<'a>) -> BoxFuture<'a, Result<Response>>;
+
+    /// The catalog, as the node knows it now.
+    fn directory(&self) -> Arc<Directory>;
+
+    /// Waits until [`OwnNode::directory`] has every change that was acknowledged before.
+    fn catch_up(&self, deadline: Instant) -> BoxFuture<'_, Result<()>>;
 }
 
-impl OwnNode {
-    /// Like [`Connection::call_with`](crate::Connection::call_with), in the caller's task.
-    pub async fn call(
+/// A request of the client inside a node.
+#[non_exhaustive]
+pub struct OwnCall<'a> {
+    /// The table of the request, or of the first key of a transaction.
+    pub table: &'a str,
+    /// What to read or write.
+    pub request: &'a Request,
+    /// When the node gives up.
+    pub deadline: Instant,
+    /// How important the request is.
+    pub rank: Rank,
+    /// The end user, if the caller names one.
+    pub user: Option<&'a str>,
+    /// The address of the node's caller.
+    pub address: Option<IpAddr>,
+    /// The span within which the request is made.
+    pub trace: Option<TraceParent>,
+    /// Set if a service makes the request for its own tables.
+    pub service: Option<ServiceWork>,
+}
+
+/// What the request of a service belongs to. It may write protected tables in both cases.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ServiceWork {
+    /// Something new, which a full quota refuses.
+    New,
+    /// Something that exists, which can continue above a quota.
+    Begun,
+}
+
+impl Client {
+    /// The client of a node. `services` leads to the administrative services of that node.
+    #[doc(hidden)]
+    pub fn inside(node: Arc<dyn OwnNode>, services: Channel, clock: Clock) -> Client {
+        // A shared read would count only once for the limits of rules.
+        let options = Options { share_reads: false, ..Options::default() };
+        let core = Core::new(Topologies::inside(services, clock.clone()), options, clock, Some(node));
+        Client { core: Arc::new(core), origin: CallOrigin::default() }
+    }
+
+    /// In a node: returns a client whose requests are this work of a service.
+    #[doc(hidden)]
+    pub fn doing(&self, work: ServiceWork) -> Client {
+        Client { core: self.core.clone(), origin: CallOrigin { service: Some(work), ..self.origin.clone() } }
+    }
+
+    /// In a node: returns a client whose requests end at this time at the latest.
+    #[doc(hidden)]
+    pub fn until(self, deadline: Instant) -> Client {
+        Client { origin: CallOrigin { until: Some(deadline), ..self.origin }, ..self }
+    }
+}
+
+impl Core {
+    /// Has the own node execute a request, in the caller's task.
+    pub(super) async fn execute_inside(
         &self,
-        table: TableRef<'_>,
+        node: &dyn OwnNode,
+        table: &str,
         request: &Request,
+        origin: &CallOrigin,
         deadline: Instant,
-        caller: Caller<'_>,
-        options: CallOptions,
     ) -> Result<Response> {
         // A local call can complete without waiting. Yield first, so that a loop of such calls cannot starve the runtime.
         yield_now().await;
 
-        let late = || {
-            Error::new(
-                Reason::DeadlineExceeded,
-                format!("{} did not answer in time: retry, or allow more time", self.id),
-            )
+        let call = OwnCall {
+            table,
+            request,
+            deadline: origin.until.map_or(deadline, |until| until.min(deadline)),
+            rank: origin.rank(request, None, &self.drawn, || self.clock.wall_ms()),
+            user: origin.user.as_deref(),
+            address: origin.address,
+            trace: origin.trace,
+            service: origin.service,
         };
-        let timeout = deadline.saturating_duration_since(self.clock.now());
-        if timeout.is_zero() {
-            return Err(late());
-        }
-        estimate_bytes(request)?;
-
-        let serving = (self.serve)(Box::new(encode_call(table, request, timeout, caller, options)));
-        // The node keeps to the deadline itself, and its error says more.
-        match timeout_at(deadline + SWEEP, serving).await {
-            Some(answer) => trivet_wire::decode_answer(answer, request.is_write()),
-            None if request.is_write() => {
-                let text = format!("{} did not finish the write in time: it may or may not have taken effect", self.id);
-                Err(Error::new(Reason::ResultUndetermined, text))
-            }
-            None => Err(late()),
-        }
-    }
-}
-
-impl Client {
-    /// Passes all further requests for rows that go to this node to `serve`. The client must have the node's clock,
-    /// which knows the versions that it has seen.
-    #[doc(hidden)]
-    pub fn run_inside(&self, id: NodeId, serve: Arc<Serve>) {
-        let is_first = self.core.own_node.set(OwnNode { id, serve, clock: self.core.clock.clone() }).is_ok();
-        assert!(is_first, "a client runs inside only one node");
+        node.execute(call).await.inspect(|response| self.clock.observe(response.as_of()))
     }
 }

@@ -39,8 +39,6 @@ pub(crate) struct Requirements {
 pub(crate) struct ClientPlace<'a> {
     /// The zone in the client's options.
     pub(crate) zone: Option<&'a str>,
-    /// The node in whose process the client runs.
-    pub(crate) own_node: Option<NodeId>,
     /// The client's ways to the cluster besides the nodes' own addresses.
     pub(crate) endpoints: UnlistedEndpoints<'a>,
 }
@@ -51,7 +49,7 @@ pub(crate) fn choose(
     shard: &ShardDescriptor,
     state: &ShardState,
     requirements: Requirements,
-    ClientPlace { zone, own_node, endpoints }: ClientPlace<'_>,
+    ClientPlace { zone, endpoints }: ClientPlace<'_>,
     rules: &KnownRules,
     retries: &RetryState,
 ) -> Option<(NodeId, Connection)> {
@@ -74,10 +72,6 @@ pub(crate) fn choose(
     let replicas = || shard.replicas.iter().cycle().skip(turn).take(count).filter_map(|replica| named(replica.node));
     let evacuated = rules.evacuated();
     let serving = || replicas().filter(is_usable).filter(|(node, _)| !evacuated.contains(node));
-
-    if spread && let Some(own) = own_node.and_then(|own| serving().find(|(node, _)| *node == own)) {
-        return Some(own);
-    }
 
     // Among equally good replicas, the first one is selected. `replicas` starts with a different one each time.
     let best = match requirements.read_from {

@@ -50,12 +50,37 @@ pub(crate) struct Topologies {
     /// Number of fetches that have ended, successful or not.
     ended: watch::Sender<u64>,
     refresh_requested: Notify,
+    next_rare_refresh: parking_lot::Mutex<Option<Instant>>,
     /// Round-robin counter over the nodes, so that a lagging node is not queried twice in a row.
     turn: AtomicUsize,
     pub(crate) closed: CancellationToken,
+    /// The only connection of the client of a node.
+    own_services: Option<Connection>,
 }
 
 impl Topologies {
+    fn new(seeds: &[String], credentials: Credentials, clock: Clock) -> Topologies {
+        Topologies {
+            seeds: seeds.to_vec(),
+            pool: ConnectionPool::new(clock.clone(), credentials),
+            failing: FailingEndpoints::default(),
+            clock,
+            current: ArcSwapOption::empty(),
+            ended: watch::Sender::new(0),
+            refresh_requested: Notify::new(),
+            turn: AtomicUsize::new(random_u64() as u16 as usize),
+            closed: CancellationToken::new(),
+            own_services: None,
+            next_rare_refresh: Default::default(),
+        }
+    }
+
+    /// For the client of a node, which never has a map, and sends administrative requests to these services.
+    pub(crate) fn inside(services: trivet_wire::Channel, clock: Clock) -> Arc<Topologies> {
+        let own_services = Some(Connection::inside(services, clock.clone()));
+        Arc::new(Topologies { own_services, ..Topologies::new(&[], Credentials::default(), clock) })
+    }
+
     /// Connects to the cluster through any of the `seeds` (`host:port`) and starts the task that refreshes the cluster
     /// map.
     pub(crate) async fn connect(
@@ -77,17 +102,7 @@ impl Topologies {
         }
 
         let clock = clock.with_seen_versions();
-        let topologies = Arc::new(Topologies {
-            seeds: seeds.to_vec(),
-            pool: ConnectionPool::new(clock.clone(), credentials),
-            failing: FailingEndpoints::default(),
-            clock,
-            current: ArcSwapOption::empty(),
-            ended: watch::Sender::new(0),
-            refresh_requested: Notify::new(),
-            turn: AtomicUsize::new(random_u64() as u16 as usize),
-            closed: CancellationToken::new(),
-        });
+        let topologies = Arc::new(Topologies::new(seeds, credentials, clock));
 
         // The nodes may still be starting. But a retry cannot correct a wrong cluster or a refused identity.
         let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
@@ -157,6 +172,17 @@ impl Topologies {
     /// Requests a newer cluster map without waiting for it.
     pub(crate) fn request_refresh(&self) {
         self.refresh_requested.notify_one();
+    }
+
+    /// Like [`Topologies::request_refresh`], but at most once in [`CHECK_EVERY`]. The newer map may lack the same shard,
+    /// because this client may not see its table.
+    pub(crate) fn request_refresh_rarely(&self) {
+        let now = self.clock.now();
+        let mut next = self.next_rare_refresh.lock();
+        if next.is_none_or(|next| now >= next) {
+            *next = Some(now + CHECK_EVERY);
+            self.request_refresh();
+        }
     }
 
     /// Requests a newer cluster map and waits until more than `seen` fetches have ended, but at most until `deadline`
@@ -280,7 +306,7 @@ impl Topologies {
     /// Connections to all known nodes and to the endpoints, healthy ones first. Each call returns them in a different
     /// order.
     pub(crate) fn connections(&self) -> Vec<Connection> {
-        let mut all: Vec<Connection> = Vec::new();
+        let mut all = Vec::from_iter(self.own_services.clone());
         let map = self.current.load();
         let nodes = map.iter().flat_map(|map| map.nodes.values().cloned());
         for connection in nodes.chain(self.seeds.iter().map(|seed| self.pool.connection(seed))) {

@@ -24,11 +24,6 @@ impl UnaryWindow {
         UnaryWindow(Semaphore::new(UNARY_CALLS_MAX))
     }
 
-    /// Takes a place if one is free.
-    pub(crate) fn try_enter(&self) -> Option<SemaphorePermit<'_>> {
-        self.0.try_acquire().ok()
-    }
-
     /// Waits for a place, which is free again when the result is dropped.
     pub(crate) async fn enter(&self, now: Instant, deadline: Instant) -> Result<SemaphorePermit<'_>> {
         let reserve = (deadline.saturating_duration_since(now) / RESERVE_DIVISOR).min(RESERVE_MAX);

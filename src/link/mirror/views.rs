@@ -14,7 +14,6 @@ use trivet_base::types::{
     CutSchema, Edition, Error, Level, LinkId, MirroredTable, Reason, Result, TableDescriptor, ViewDescriptor,
 };
 use trivet_client::Client;
-use trivet_client::orders::schema::completed_view;
 use trivet_wire::admin::{NewView, Renaming};
 
 use super::pairing::OUTGOING;
@@ -118,7 +117,7 @@ pub async fn align(client: &Client, link: LinkId, schema: &CutSchema) -> Result<
 
     for (name, definition) in missing {
         let is_retired = edition(&name).is_some_and(Edition::is_retired);
-        let definition = named(&completed_view(&definition).filter(|_| is_retired).unwrap_or(definition), &name);
+        let definition = named(&definition, &name);
         let replace = replaced.iter().any(|view| view.name == name);
         let view = NewView { definition, replication: None, history_ms: None, dry_run: false, replace };
         match change.copy_view(view, edition(&name)).await {
@@ -170,8 +169,7 @@ fn with_former_default(definition: &str) -> Value {
 
 /// A form of a definition that is the same before and after the migration of a retired view.
 fn migrated(definition: &str) -> String {
-    let definition = completed_view(definition).unwrap_or_else(|| definition.to_owned());
-    let Ok(Value::Object(mut fields)) = serde_json::from_str(&definition) else { return definition };
+    let Ok(Value::Object(mut fields)) = serde_json::from_str(definition) else { return definition.to_owned() };
     // The node that builds the view derives the latter two from the expressions.
     fields.retain(|field, _| !["name", "time_zones", "whole_transactions"].contains(&field.as_str()));
     Value::Object(fields).to_string()

@@ -4,12 +4,9 @@
 
 use bytes::Bytes;
 use trivet_base::catalog::TableEntry;
-use trivet_base::types::{Error, Partitioning, Result, ScanRequest};
+use trivet_base::types::{Error, Level, Partitioning, Result, ScanRequest};
 
 use super::entry_point::Router;
-
-/// The page size with which the order service searches all orders.
-const ORDER_SEARCH_ROWS: usize = 1_000;
 
 impl Router {
     /// Fails if a scan of these encoded `ranges` asks for an order that its table lacks.
@@ -28,17 +25,12 @@ impl Router {
                 "the view {name} is sorted only within a partition, so it has no last rows: look up one partition, or \
                  create a view with partition_by = []"
             ))),
-            None if is_order_search(name, scan) => Ok(()),
+            // Nodes of the previous release send such scans, and sort the rows themselves.
+            None if self.member.directory().level().level < Level::ORDERED_SCANS => Ok(()),
             None => Err(Error::invalid(format!(
                 "the hash table {name} is sorted only within a tag, so it has no last rows: name a tag, or use a range \
                  table or a view with order_by"
             ))),
         }
     }
-}
-
-/// Whether this is the search for a list of orders without an index. It reads all pages, and sorts the orders itself.
-fn is_order_search(table: &str, scan: &ScanRequest) -> bool {
-    let selects_statuses = scan.bounds.tests().first().is_some_and(|test| test.path == "status" && test.has_list());
-    table == "orders" && selects_statuses && scan.rows_max == ORDER_SEARCH_ROWS
 }

@@ -75,15 +75,15 @@ impl ExceededQuotas {
     }
 
     /// Refuses a write that would grow the tables of one of the quotas.
-    pub fn check(&self, table: &str, request: &Request) -> Result<()> {
-        self.0.iter().try_for_each(|quota| quota.check(table, request))
+    pub fn check(&self, table: &str, request: &Request, is_begun: bool) -> Result<()> {
+        self.0.iter().try_for_each(|quota| quota.check(table, request, is_begun))
     }
 }
 
 impl ExceededQuota {
-    fn check(&self, table: &str, request: &Request) -> Result<()> {
+    fn check(&self, table: &str, request: &Request, is_begun: bool) -> Result<()> {
         let allowance = (self.rule.quota_bytes.unwrap_or_default() / ALLOWANCE_PART).max(ALLOWANCE_BYTES_MIN);
-        let is_admitted = match self.rule.growth_by(table, request) {
+        let is_admitted = match self.rule.growth_by(table, request, is_begun) {
             Growth::Nothing => true,
             Growth::BegunWork { bytes } => self.overdraft.lock().admit(bytes, allowance),
             _ => false,

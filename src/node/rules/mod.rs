@@ -204,11 +204,12 @@ impl Rules {
         self.active.load_full().check(&call, &self.counters).await
     }
 
-    /// Refuses a write that may grow tables above their quota. Existing orders and jobs can continue, within an allowance.
+    /// Refuses a write that may grow tables above their quota. Existing jobs, and work that a service marks
+    /// with `is_begun`, can continue within an allowance.
     ///
     /// Errors: `REFUSED_BY_RULE`.
-    pub fn check_quotas(&self, table: &str, request: &Request) -> Result<()> {
-        self.exceeded.load().check(table, request)
+    pub fn check_quotas(&self, table: &str, request: &Request, is_begun: bool) -> Result<()> {
+        self.exceeded.load().check(table, request, is_begun)
     }
 
     /// Answers the leader of the catalog, which adds up the bytes that quotas count.

@@ -27,6 +27,11 @@ pub struct Permit {
 }
 
 impl Permit {
+    /// The same caller, in the call of another method on its stream.
+    pub fn for_method(&self, method: &'static str) -> Permit {
+        Permit { keeper: self.keeper.clone(), peer: self.peer.clone(), method, credential: self.credential.clone() }
+    }
+
     /// The caller of a gRPC method or HTTP path. `authorization` is the value of that header.
     pub fn new(keeper: Arc<Gatekeeper>, peer: Arc<Peer>, method: &'static str, authorization: Option<&[u8]>) -> Permit {
         let credential = match authorization.filter(|_| peer.credential.is_ok()) {

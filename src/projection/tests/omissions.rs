@@ -138,19 +138,6 @@ fn a_view_that_stops_at_bad_documents_stops_at_an_unusable_value() {
     }
 }
 
-#[test]
-fn a_sample_warns_of_the_order_service_s_other_rows() {
-    let remarks = |rest: &str| {
-        let view = definition("aggregate", &format!("partition_by = []\n{rest}\n[aggregates]\nn = 'count'"));
-        let projector = Projector::compile(&view, Edition::Current).unwrap();
-        let mut surveyor = crate::Surveyor::compile(&view, 0, projector, Edition::Current).unwrap();
-        surveyor.add(b"{o-1}/taken", b"{}");
-        Vec::from_iter(surveyor.census().remarks).join("\n")
-    };
-    assert!(remarks("").contains("rows that are no orders"));
-    assert_eq!(remarks("where = \"!key.startsWith('{')\""), "");
-}
-
 /// The remarks on these documents, and the suggestions for the fields that they lack.
 fn surveyed(kind: &str, source: &str, documents: &[&str]) -> (Vec<String>, Vec<Option<String>>) {
     let definition = definition(kind, source);

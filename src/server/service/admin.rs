@@ -245,8 +245,8 @@ impl table_server::Table for Table {
         self.edge
             .administer(&metadata, Effect::None, async |control| {
                 control.prepare_list().await?;
-                let tables = control.tables(false).into_iter().filter(|table| table.table.id.0 > message.after);
-                let tables = tables.filter(|table| visible.table(&table.table.name));
+                let tables = visible.tables(control.tables(false));
+                let tables = tables.into_iter().filter(|table| table.table.id.0 > message.after);
                 let tables = tables.map(|table| table_info(control, table, &visible, false));
                 let (tables, more) = first_items(tables.collect(), size_limit, LIST_IN_PARTS)?;
                 Ok(v1::ListTablesResponse { tables, more })

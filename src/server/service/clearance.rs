@@ -2,11 +2,12 @@
 //! the rules.
 //!
 //! Every way in ends at [`Edge::clear`]: unary calls, pipelined calls, the pages of a scan, streams of changes, and HTTP.
-//! Orders, queues and leases arrive as pipelined calls of a node, with the address, class and end user of their caller. Only
+//! Orders, queues and leases come from the client inside the node, with the address, class and end user of their caller. Only
 //! the gets of a batch skip it, because they join one only if it would neither refuse nor count them.
 
 use trivet_base::access::{Keys, Need, Right};
 use trivet_base::types::{Reason, Request, Result};
+use trivet_client::ServiceWork;
 use trivet_node::router::Context;
 use trivet_node::security::Permit;
 
@@ -34,12 +35,13 @@ impl Edge {
         if context.forwarded || self.is_work_of_mirror(request, context.beyond_cut, permit) {
             return Ok(Steered::unchanged(context.rank));
         }
-        if request.is_write() && !sender.is_service {
+        if request.is_write() && sender.service.is_none() {
             let checked = self.check_protection(permit, table, request, context).await;
             checked.inspect_err(|error| self.meters().failed(error))?;
         }
         if let Some(rules) = self.rules().filter(|_| request.is_write()) {
-            rules.check_quotas(table, request).inspect_err(|error| self.meters().failed(error))?;
+            let is_begun = sender.service == Some(ServiceWork::Begun);
+            rules.check_quotas(table, request, is_begun).inspect_err(|error| self.meters().failed(error))?;
         }
         self.steer_request(table, request, sender, context.rank, context.deadline).await
     }
@@ -72,7 +74,7 @@ impl Edge {
             entry => entry?,
         };
 
-        let Some(member) = entry.descriptor.protection().filter(|_| context.overrides_protection) else {
+        let Some(member) = entry.descriptor.reserved_for().filter(|_| context.overrides_protection) else {
             return entry.descriptor.check_unprotected();
         };
         let mut needs = member.protected_tables.iter().map(|table| Need::Table(Right::Schema, table, Keys::ALL));

@@ -40,7 +40,6 @@ struct EdgeState {
     entry_point: EntryPoint,
     limits: Limits,
     budget: Arc<RequestBudget>,
-    relayed: Arc<RequestBudget>,
     answers: AnswerBudget,
     attempts: TransactionAttempts,
     clock: Clock,
@@ -51,7 +50,7 @@ struct EdgeState {
     processor: Processor,
 }
 
-trivet_base::thread_safe!(EdgeState: entry_point, limits, budget, relayed, answers, attempts, clock, stopping, in_flight, idle, meters, processor);
+trivet_base::thread_safe!(EdgeState: entry_point, limits, budget, answers, attempts, clock, stopping, in_flight, idle, meters, processor);
 
 /// Counts one call as in progress until it is dropped.
 pub struct CallSlot<'a> {
@@ -76,7 +75,6 @@ impl Edge {
         let shared = EdgeState {
             entry_point,
             limits,
-            relayed: budget.share_of_relayed(),
             budget,
             answers: AnswerBudget::default(),
             attempts: TransactionAttempts::default(),
@@ -100,11 +98,6 @@ impl Edge {
         &self.shared.budget
     }
 
-    /// See [`RequestBudget::share_of_relayed`].
-    pub fn relayed_share(&self) -> &Arc<RequestBudget> {
-        &self.shared.relayed
-    }
-
     /// The memory of the answers that wait for their readers.
     pub fn answers(&self) -> &AnswerBudget {
         &self.shared.answers
@@ -115,9 +108,13 @@ impl Edge {
         MeteredRead { memory: self.answers().reads(), account, clock: self.clock(), deadline }
     }
 
-    /// Runs a read of orders or queues within the memory for reads. The call has this metadata, and begins now.
+    /// Runs a read of queues within the memory for reads. The call has this metadata, and begins now.
     pub fn metered_library_read(&self, metadata: &MetadataMap) -> MeteredRead<'_> {
-        let deadline = self.clock().now() + deadline::granted(deadline::requested(metadata));
+        self.metered_until(self.clock().now() + deadline::granted(deadline::requested(metadata)))
+    }
+
+    /// Like [`Edge::metered_library_read`], for a call that ends at this time.
+    pub fn metered_until(&self, deadline: Instant) -> MeteredRead<'_> {
         self.metered(Some(&CLIENT_ACCOUNT), deadline)
     }
 

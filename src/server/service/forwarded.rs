@@ -1,7 +1,7 @@
-//! The metadata with which one node forwards a whole call of a service to another one.
+//! The metadata with which a node of the previous release forwards a change of an order to its leader.
 //!
 //! The first node has checked the caller's rights, has written the audit log, and counts the call. The second one does
-//! none of these, and never forwards the call again. Rules apply to the requests for rows, so they apply only there.
+//! none of these. Rules apply to the requests for rows, so they apply only there.
 
 use std::net::IpAddr;
 
@@ -46,13 +46,5 @@ impl ForwardedCall {
         let invalid = || Error::invalid(format!("the metadata `{ADDRESS_HEADER}` is no IP address: leave it out"));
         let address = text(ADDRESS_HEADER).and_then(|text| text.parse().ok()).ok_or_else(invalid)?;
         Ok(Some(ForwardedCall { address, id_owner: text(ID_OWNER_HEADER).map(str::to_owned) }))
-    }
-
-    /// Adds these facts to the metadata of a call.
-    pub fn write(&self, metadata: &mut MetadataMap) {
-        metadata.insert(ADDRESS_HEADER, self.address.to_string().parse().expect("an address is ASCII"));
-        if let Some(owner) = &self.id_owner {
-            metadata.insert(ID_OWNER_HEADER, owner.parse().expect("a pseudonym is ASCII"));
-        }
     }
 }

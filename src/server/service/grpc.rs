@@ -45,9 +45,7 @@ use super::library::Library;
 use super::link::Links;
 use super::listen::{self, Connection, ConnectionSwitch, GrpcConnections};
 use super::mirror::Mirror;
-use super::orders::Orders;
-use super::orders_expiry;
-use super::orders_routes::OrdersRoutes;
+use super::orders::{self, Orders, OrdersRoutes};
 use super::outbound::counted;
 use super::parts::Caller;
 use super::queue::Queues;
@@ -125,7 +123,6 @@ pub struct Grpc {
     connections: GrpcConnections,
     closing: CancellationToken,
     health: HealthReporter,
-    library: Library,
     routes: axum::Router,
     served: Task<()>,
 }
@@ -159,7 +156,7 @@ impl Grpc {
         let closing = CancellationToken::new();
         let incoming = listen::accept(listener, connections.clone(), closing.clone(), clock);
 
-        let library = Library::new(address, edge.clone());
+        let library = Library::new(edge.clone());
         spawn_background_tasks(&edge, &library);
 
         let routes = routes(&edge, &library, &health)?.prepare();
@@ -167,7 +164,7 @@ impl Grpc {
             runtime::spawn(serve_port(incoming, connections.clone(), closing.clone(), routes.clone(), options));
 
         let routes = routes.into_axum_router();
-        let grpc = Grpc { address, edge, connections, closing, health, library, routes, served };
+        let grpc = Grpc { address, edge, connections, closing, health, routes, served };
         grpc.set_serving(false).await;
         Ok(grpc)
     }
@@ -213,7 +210,6 @@ impl Grpc {
     pub async fn close(self, deadline: Instant) {
         self.edge.stopping().cancel();
         self.closing.cancel();
-        self.library.close();
 
         let stop = self.served.abort_handle();
         let mut served = self.served;
@@ -274,7 +270,7 @@ fn spawn_background_tasks(edge: &Edge, library: &Library) {
     });
     runtime::spawn({
         let library = library.clone();
-        async move { library.edge().stopping().run_until_cancelled(orders_expiry::run(&library)).await }
+        async move { library.edge().stopping().run_until_cancelled(orders::run_in_background(&library)).await }
     });
 }
 
@@ -363,7 +359,7 @@ fn server() -> Server {
 
 /// The services on the network of a simulation: all except approvals, orders, queues, health and reflection.
 pub fn services(entry_point: EntryPoint, limits: Limits, clock: Clock) -> Routes {
-    core_services(&Edge::new(entry_point, limits, clock)).routes()
+    core_services(&Library::new(Edge::new(entry_point, limits, clock))).routes()
 }
 
 /// Wraps a service: limits the memory of its messages, adds reasons to its errors, and refuses the calls that the node
@@ -385,10 +381,11 @@ macro_rules! bounded {
     };
 }
 
-fn core_services(edge: &Edge) -> RoutesBuilder {
+fn core_services(library: &Library) -> RoutesBuilder {
+    let edge = library.edge();
     let mut routes = Routes::builder();
     routes
-        .add_service(bounded!(edge, v1::kv_server::KvServer::new(Kv::new(edge.clone()))))
+        .add_service(bounded!(edge, v1::kv_server::KvServer::new(Kv::new(library.clone()))))
         .add_service(bounded!(edge, v1::table_server::TableServer::new(Table::new(edge.clone()))))
         .add_service(bounded!(edge, v1::view_server::ViewServer::new(View::new(edge.clone()))))
         .add_service(bounded!(edge, v1::cluster_server::ClusterServer::new(Cluster::new(edge.clone()))))
@@ -417,7 +414,7 @@ fn routes(edge: &Edge, library: &Library, health: &HealthReporter) -> io::Result
     let reflection_v1 = reflection().build_v1().map_err(io::Error::other)?;
     let reflection_v1alpha = reflection().build_v1alpha().map_err(io::Error::other)?;
 
-    let mut routes = core_services(edge);
+    let mut routes = core_services(library);
     routes
         .add_service(bounded!(edge, v1::approval_server::ApprovalServer::new(Approval(edge.clone()))))
         .add_service(bounded!(edge, OrdersRoutes::new(Orders(library.clone()))))

@@ -35,6 +35,13 @@ impl Importance {
         Ok(Importance { class, user, seen: Timestamp(seen.unwrap_or_default()) })
     }
 
+    /// Takes the class and the user from a call on the pipelined stream, which notes the seen versions itself.
+    pub fn of_pipelined(rank: u32, user: String) -> Result<Importance> {
+        Limits::check_user(&user)?;
+        let class = Rank::from_number(rank).map(Rank::class);
+        Ok(Importance { class, user: Some(user).filter(|user| !user.is_empty()), seen: Timestamp::ZERO })
+    }
+
     /// The rank of the call. `default` is its class if the caller names none. The node also notes what the caller
     /// has seen, before the call runs.
     pub fn rank(&self, edge: &Edge, default: Class) -> Rank {

@@ -19,6 +19,7 @@ use super::follow::ChangeStream;
 use super::idempotency::IdSource;
 use super::importance::Importance;
 use super::inbound::PipelineBody;
+use super::library::Library;
 use super::measure::{TraceContext, trace_of};
 use super::metrics::Method;
 use super::outbound::{ReadAccount, streamed};
@@ -38,14 +39,15 @@ const MEMORY_WAIT_MAX: Duration = Duration::from_secs(60);
 /// Serves rows. It checks the rights for each request itself, because the guard only admits the caller.
 pub struct Kv {
     edge: Edge,
+    library: Library,
 }
 
 type Answers<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 
 impl Kv {
-    /// Creates the service. `edge` gives access to the node.
-    pub fn new(edge: Edge) -> Kv {
-        Kv { edge }
+    /// Creates the service. The pipelined stream passes the calls of other services to `library`.
+    pub fn new(library: Library) -> Kv {
+        Kv { edge: library.edge().clone(), library }
     }
 
     fn unary<Q, A>(&self, method: Method, request: Request<Q>) -> impl Future<Output = Result<Response<A>, Status>>
@@ -101,6 +103,7 @@ impl Kv {
         let rank = importance.rank(&self.edge, Class::of(&request));
 
         let call = RowCall {
+            service: None,
             method,
             arrived,
             table,
@@ -304,7 +307,7 @@ impl kv_server::Kv for Kv {
         let importance = Importance::from_metadata(request.metadata()).map_err(|error| self.refused(&error))?;
         let mut changes = ChangeStream::open(self.edge.clone(), request).map_err(|error| self.refused(&error))?;
 
-        let sender = CallSender { user: importance.user.as_deref(), address, is_service: false };
+        let sender = CallSender { user: importance.user.as_deref(), address, service: None };
         changes.clear(sender, importance.rank(&self.edge, Class::Normal)).await.map_err(|error| to_status(&error))?;
         // If the first page fails, the whole call fails.
         let first = changes.next().await.map_err(|error| to_status(&error))?;
@@ -326,7 +329,7 @@ impl kv_server::Kv for Kv {
             arrivals.calls.iter_mut().for_each(|(call, _)| impose(&importance, &edge, call));
             arrivals
         });
-        Ok(streamed(pipeline(self.edge.clone(), caller, calls)))
+        Ok(streamed(pipeline(self.library.clone(), caller, calls)))
     }
 }
 
@@ -385,6 +388,7 @@ impl ScanPages {
 
         let arrived = edge.clock().now();
         let call = RowCall {
+            service: None,
             method: Method::Scan,
             arrived,
             table,

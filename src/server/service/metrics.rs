@@ -31,8 +31,6 @@ pub const CONNECTIONS_REFUSED: &str = "trivet_connections_turned_away_total";
 
 /// Calls that were refused because of overload, by class.
 pub const REFUSED: &str = "trivet_refused_total";
-/// Changes of orders that this node has forwarded whole.
-pub const ORDERS_FORWARDED: &str = "trivet_order_calls_forwarded_total";
 /// Jobs, by queue and state.
 pub const QUEUE_JOBS: &str = "trivet_queue_jobs";
 /// How long the oldest ready job has been due, by queue.
@@ -56,7 +54,6 @@ pub fn describe() {
         "Connections to the gRPC port that were refused, by the protocol that they spoke."
     );
     describe_counter!(REFUSED, Unit::Count, "Unary calls refused because of overload, by class.");
-    describe_counter!(ORDERS_FORWARDED, Unit::Count, "Changes of orders forwarded whole to the leader of their shard.");
     describe_gauge!(QUEUE_JOBS, Unit::Count, "Jobs by state, of the queues whose first shard this node leads.");
     describe_gauge!(QUEUE_OLDEST, Unit::Seconds, "How long the oldest ready job of a queue has been due.");
 
@@ -129,6 +126,8 @@ methods! {
     UserStats = "user_stats",
     Archive = "archive",
     GetProduct = "get_product",
+    ImportOrders = "import_orders",
+    OrderTimeouts = "order_timeouts",
     QueuePut = "queue_put",
     QueueTake = "queue_take",
     QueueStep = "queue_step",

@@ -46,11 +46,12 @@ use trivet_wire::proto::v1::{self, Answer, Call, PipelineResponse};
 use trivet_wire::{self as wire, to_failure, to_status};
 
 use self::gets::{GetBatch, PlainGet};
-pub(super) use self::work::serve_own_call;
 use self::work::{EntryResult, EntryWork, FinishedEntry, StartedEntry, serve_entry};
 use super::edge::{Edge, stopping_error};
 use super::inbound::{Arrivals, Reservation};
+use super::library::Library;
 use super::metrics::Method;
+use super::orders::StreamServices;
 use super::outbound::StreamShare;
 use super::parts::{ASK_FOR_LESS, Caller, SizeLimit};
 
@@ -76,13 +77,14 @@ const LINGER: Duration = Duration::from_millis(250);
 
 /// Answers the calls that arrive on `incoming` from this caller.
 pub fn pipeline<S>(
-    edge: Edge,
+    library: Library,
     caller: Option<Caller>,
     incoming: S,
 ) -> impl Stream<Item = Result<PipelineResponse, Status>> + Send
 where
     S: Stream<Item = Result<Arrivals, Status>> + Send + Unpin + 'static,
 {
+    let edge = library.edge().clone();
     let stopping = Box::pin(edge.stopping().clone().cancelled_owned());
     edge.meters().pipelines.increment(1);
     let mut pipeline = Pipeline {
@@ -107,7 +109,8 @@ where
         stopping: StopState::Awaited(stopping),
         failure: None,
         address: caller.as_ref().map(|caller| caller.peer.address),
-        permit: caller.and_then(|caller| caller.permit),
+        permit: caller.as_ref().and_then(|caller| caller.permit.clone()),
+        services: Arc::new(StreamServices { library, caller }),
         edge,
     };
 
@@ -123,6 +126,7 @@ enum StopState {
 
 struct Pipeline<S, F, Fut> {
     edge: Edge,
+    services: Arc<StreamServices>,
     serve: F,
     /// `None` after the client has closed its side.
     incoming: Option<S>,
@@ -209,7 +213,13 @@ where
 
     fn start(&mut self, call: Call, size: usize, at: Instant) {
         self.count(size);
-        let work = EntryWork::Call(Box::new(call), self.address, self.permit.clone(), Some(self.reads.clone()));
+        let work = match call.call {
+            Some(v1::call::Call::Service(_)) => {
+                let services = self.services.clone();
+                EntryWork::Service(Box::pin(async move { services.serve(call, at).await }))
+            }
+            _ => EntryWork::Call(Box::new(call), self.address, self.permit.clone(), self.reads.clone()),
+        };
         self.running.push((self.serve)(StartedEntry { edge: self.edge.clone(), work, size, at }));
     }
 
@@ -491,12 +501,8 @@ mod tests {
     fn the_async_future_of_a_pipelined_call_takes_at_most_4_kib_of_memory() {
         let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let at = edge.clock().now();
-        let size = size_of_val(&serve_entry(StartedEntry {
-            edge,
-            work: EntryWork::Call(Box::new(get(1, "k")), None, None, None),
-            size: 0,
-            at,
-        }));
+        let work = EntryWork::Call(Box::new(get(1, "k")), None, None, edge.answers().reads().stream_share());
+        let size = size_of_val(&serve_entry(StartedEntry { edge, work, size: 0, at }));
         assert!(size <= 4_096, "{size} bytes: box the branches that few calls take");
     }
 
@@ -504,7 +510,7 @@ mod tests {
     async fn answers_that_are_ready_are_sent_in_one_message() {
         let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let (sender, receiver) = mpsc::unbounded();
-        let mut stream = Box::pin(pipeline(edge, None, receiver));
+        let mut stream = Box::pin(pipeline(Library::new(edge), None, receiver));
         sender.unbounded_send(message(vec![get(1, "a"), get(2, "b")])).expect("open");
         sender.unbounded_send(message(vec![get(3, "c")])).expect("open");
         assert_eq!(ids(stream.next().await), [1, 2, 3]);
@@ -519,7 +525,7 @@ mod tests {
         let (entry_point, gate) = testing::gated_node();
         let edge = Edge::new(entry_point, Limits::default(), Clock::system());
         let (sender, receiver) = mpsc::unbounded();
-        let mut stream = Box::pin(pipeline(edge, None, receiver));
+        let mut stream = Box::pin(pipeline(Library::new(edge), None, receiver));
         sender.unbounded_send(message(vec![get(1, "slow"), get(2, "quick"), get(3, "")])).expect("open");
         drop(sender);
         assert_eq!(ids(stream.next().await), [2, 3]);
@@ -534,7 +540,7 @@ mod tests {
         let mut nothing = get(2, "k");
         nothing.call = None;
         let calls = vec![get(1, "k"), nothing];
-        let mut stream = Box::pin(pipeline(edge, None, futures::stream::iter([message(calls)])));
+        let mut stream = Box::pin(pipeline(Library::new(edge), None, futures::stream::iter([message(calls)])));
         let answers = stream.next().await.expect("an answer").expect("no failure").answers;
         let of = |id| answers.iter().find(|a| a.id == id).and_then(|a| a.answer.clone()).expect("answered");
         assert!(matches!(of(1), answer::Answer::Get(_)));
@@ -546,7 +552,7 @@ mod tests {
         let (entry_point, gate) = testing::gated_node();
         let edge = Edge::new(entry_point, Limits::default(), Clock::system());
         let (sender, receiver) = mpsc::unbounded();
-        let mut stream = Box::pin(pipeline(edge, None, receiver));
+        let mut stream = Box::pin(pipeline(Library::new(edge), None, receiver));
         let many = (0..CALLS_MAX as u64 + 5).map(|id| get(id, "slow")).collect();
         sender.unbounded_send(message(many)).expect("open");
         sender.unbounded_send(message(vec![get(9_999, "quick")])).expect("open");
@@ -566,7 +572,7 @@ mod tests {
         let (entry_point, _gate) = testing::gated_node();
         let edge = Edge::new(entry_point, Limits::default(), Clock::system());
         let (sender, receiver) = mpsc::unbounded();
-        let mut stream = Box::pin(pipeline(edge, None, receiver));
+        let mut stream = Box::pin(pipeline(Library::new(edge), None, receiver));
         let calls = Window::FIRST as u64;
         sender.unbounded_send(message((0..calls).map(|id| get(id, "slow")).collect())).expect("open");
         let mut windows = vec![Window::FIRST as u32];
@@ -582,7 +588,7 @@ mod tests {
         let (entry_point, gate) = testing::gated_node();
         let edge = Edge::new(entry_point, Limits::default(), Clock::system());
         let (sender, receiver) = mpsc::unbounded();
-        let mut stream = Box::pin(pipeline(edge, None, receiver));
+        let mut stream = Box::pin(pipeline(Library::new(edge), None, receiver));
         sender.unbounded_send(message(vec![get(1, "slow")])).expect("open");
         // Between two turns of the stream, the processor is busy with other tasks for 100 ms.
         for turn in 0..20 {
@@ -600,7 +606,7 @@ mod tests {
     async fn the_first_of_many_gets_leave_before_the_others_are_executed() {
         let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let calls = (0..FLUSH_GETS as u64 + 5).map(|id| get(id, "k")).collect();
-        let mut stream = Box::pin(pipeline(edge, None, futures::stream::iter([message(calls)])));
+        let mut stream = Box::pin(pipeline(Library::new(edge), None, futures::stream::iter([message(calls)])));
         assert_eq!(ids(stream.next().await).len(), FLUSH_GETS);
         assert!(futures::poll!(stream.next()).is_pending(), "the connection gets a turn to send");
         assert_eq!(ids(stream.next().await).len(), 5);
@@ -611,7 +617,7 @@ mod tests {
         let value = bytes::Bytes::from(vec![0; FLUSH_BYTES / 2]);
         let edge = Edge::new(testing::constant_node(value), Limits::default(), Clock::system());
         let calls = (0..5).map(|id| get(id, "k")).collect();
-        let mut stream = Box::pin(pipeline(edge, None, futures::stream::iter([message(calls)])));
+        let mut stream = Box::pin(pipeline(Library::new(edge), None, futures::stream::iter([message(calls)])));
         let mut sizes = Vec::new();
         while let Some(response) = stream.next().await {
             sizes.push(response.expect("no failure").answers.len());
@@ -629,7 +635,7 @@ mod tests {
         }));
         let edge = Edge::new(large, Limits::default(), Clock::system());
         let calls = (0..3).map(|id| Call { reserved_bytes: 1_000, ..get(id, "k") }).collect();
-        let stream = pipeline(edge, None, futures::stream::iter([message(calls)]));
+        let stream = pipeline(Library::new(edge), None, futures::stream::iter([message(calls)]));
 
         let messages: Vec<_> = stream.map(|response| response.expect("no failure").answers).collect().await;
         let needed = |id| vec![Answer { id, answer: Some(answer::Answer::NeededBytes(FLUSH_BYTES as u64)) }];
@@ -640,7 +646,8 @@ mod tests {
     async fn an_unreadable_message_ends_the_stream_after_all_pending_answers() {
         let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let broken = Err(Status::internal("failed to decode"));
-        let mut stream = Box::pin(pipeline(edge, None, futures::stream::iter([message(vec![get(1, "k")]), broken])));
+        let mut stream =
+            Box::pin(pipeline(Library::new(edge), None, futures::stream::iter([message(vec![get(1, "k")]), broken])));
         assert_eq!(ids(stream.next().await), [1]);
         let status = stream.next().await.expect("the failure").expect_err("a failure");
         assert!(status.message().ends_with("failed to decode"), "{status:?}");
@@ -653,7 +660,7 @@ mod tests {
         let clock = Clock::system();
         let edge = Edge::new(testing::echo_node(), Limits::default(), clock.clone());
         let (sender, receiver) = mpsc::unbounded();
-        let mut stream = Box::pin(pipeline(edge.clone(), None, receiver));
+        let mut stream = Box::pin(pipeline(Library::new(edge.clone()), None, receiver));
         assert!(futures::poll!(stream.next()).is_pending());
         assert!(edge.drain(clock.now()).await);
         assert!(futures::poll!(stream.next()).is_pending());

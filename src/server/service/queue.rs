@@ -129,7 +129,7 @@ impl queue_server::Queue for Queues {
             }
 
             let conditions = transaction.conditions.len() as u32;
-            let answer = call.client().await?.commit_with_jobs(transaction, &jobs).await?;
+            let answer = call.client().commit_with_jobs(transaction, &jobs).await?;
             let mut response = WriteResponse::try_from(types::Response::Written(answer))?;
             name_failed_operation(&mut response, conditions);
             if !response.applied {

@@ -37,7 +37,7 @@ pub async fn report(library: &Library) {
         }
         for name in &led {
             // After a failure, the gauges keep their values until the next count.
-            if let Ok(queue) = library.queue(name).await
+            if let Ok(queue) = library.queue(name)
                 && let Ok(counts) = queue.called_by(Some(Class::Normal), None).count(Some(COUNTED_MAX)).await
             {
                 set(name, counts);

@@ -31,7 +31,7 @@ pub async fn page(
 
     // The rest of the call's time remains for the response.
     let until = clock.now() + call.timeout * 3 / 4;
-    let tables = call.client().await?.admin().within(call.timeout).tables().await?;
+    let tables = call.client().admin().within(call.timeout).tables().await?;
     let mut names = Vec::new();
     for table in tables.iter().map(|table| &table.table.name).filter(|table| visible.rows(table)) {
         names.extend(queue_of_table(table).filter(|name| Some(*name) > request.after.as_deref()).map(str::to_owned));

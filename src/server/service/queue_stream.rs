@@ -103,7 +103,7 @@ pub async fn open(
 
             // The opening counts as a write, even if no job is due.
             let table = table_of_queue(&first.queue);
-            let sender = CallSender { user: importance.user.as_deref(), address, is_service: false };
+            let sender = CallSender { user: importance.user.as_deref(), address, service: None };
             let rank = importance.rank(&edge, Class::Normal);
             let until = edge.clock().now() + call.timeout;
             edge.steer_and_wait(&table, Verb::Write, sender, rank, until).await?;

@@ -40,6 +40,8 @@ pub struct RowCall {
     pub user: Option<String>,
     /// The address of the caller. `None` in a simulation.
     pub address: Option<IpAddr>,
+    /// Set if a service of this node makes the call.
+    pub service: Option<trivet_client::ServiceWork>,
     /// The identity of the caller, on a node with TLS.
     pub permit: Option<Arc<Permit>>,
     /// The deadline, and the rank before any rule has changed it.
@@ -133,7 +135,7 @@ impl RowCall {
     }
 
     fn sender(&self) -> CallSender<'_> {
-        CallSender { user: self.user.as_deref(), address: self.address, is_service: false }
+        CallSender { user: self.user.as_deref(), address: self.address, service: self.service }
     }
 
     fn subject(&self, request: &Request) -> RowSubject<'_> {

@@ -25,8 +25,8 @@ pub struct CallSender<'a> {
     pub user: Option<&'a str>,
     /// The address that the call comes from, if it is known.
     pub address: Option<IpAddr>,
-    /// Whether a service of this node makes the call. Only such a call writes protected tables.
-    pub is_service: bool,
+    /// Set if a service of this node makes the call. Only such a call writes protected tables.
+    pub service: Option<trivet_client::ServiceWork>,
 }
 
 /// How to execute a call.

@@ -10,7 +10,7 @@ from python_source import Package
 from rust_source import Crates
 
 # The client, and the types of its parameters.
-RUST_DIRECTORIES = ("src/client", "src/base/types", "src/wire/admin")
+RUST_DIRECTORIES = ("src/client", "src/base/types", "src/wire/admin", "src/wire/orders")
 
 
 def read_all() -> dict[str, list[Declaration]]:

@@ -152,7 +152,7 @@ async fn a_command_that_lacks_any_one_of_its_rights_changes_nothing() {
     let for_archive = [("order*", "read"), ("orders_archive", "write"), ("orders", "write")];
     for (command, grants) in [
         ("apply all.toml", &for_file[..]),
-        ("order setup --shards 1", &for_setup),
+        ("order setup --shards 1 --products", &for_setup),
         ("order import order.json", &for_orders),
         ("order create --user u --key d --amount 1", &for_orders),
         ("order archive --older-than 1d", &for_archive),

@@ -78,10 +78,11 @@ async fn a_file_leaves_the_views_of_orders_to_the_order_service() {
     let exported = run(&cluster, "apply --export").ok();
     serves(&cluster, &exported).await;
 
-    // The totals had no credit notes in the files that 0.4.0 exported.
+    // The totals had no credit notes and no groups in the files that 0.4.0 exported.
     let credit = r#", trivet_credit = "sum(trivet_credit)""#;
-    assert!(exported.contains(credit), "{exported}");
-    let earlier = exported.replace(credit, "");
+    let groups = r#"group_by = ["trivet_currency"]"#;
+    assert!(exported.contains(credit) && exported.contains(groups), "{exported}");
+    let earlier = exported.replacen(credit, "", 1).replacen(groups, "", 1);
     apply(&cluster, &earlier, "--check --prune").ok();
 
     let extended = earlier.replace(r#"orders = "count""#, r#"orders = "count", largest = "max(amount)""#);

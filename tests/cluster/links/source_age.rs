@@ -135,13 +135,13 @@ async fn answers_prove_their_source_age_and_reads_can_bound_it() {
     cluster.create_hash_table("orders", 2).await;
     let site = Site::with(cluster, &server.connection("db", &["orders"])).await;
     let cluster = &site.cluster;
-    site.run("order setup").ok();
     let options = Options { near_cache_bytes: 1 << 20, deadline: HEALTHY_WITHIN, ..Options::default() };
     let client = Client::connect(&cluster.endpoints(), options).await.expect("connected");
-    all_interfaces_refuse(&site, &client, HOUR).await;
 
+    // A set-up protects the table against new links.
     site.create(LINK).ok();
     assert_proven_answers_have(cluster, 0).await;
+    site.run("order setup").ok();
     cluster.transfer("orders", "o-1", cluster.leader("orders", "o-1").await.0 % 3 + 1).await;
     server.sql("UPDATE orders SET amount = 1").await;
     assert_proven_answers_have(cluster, 1).await;

@@ -1,7 +1,6 @@
 //! Cuts and backups keep an order together with its business key, although the clocks differ.
 //!
-//! A limit on writes makes the client write the business key and the order one after the other, without a transaction.
-//! The leader of the keys has a clock that is 300 ms ahead. By the clocks alone, each order would precede its key.
+//! The two lie in different Raft groups, and the leader of the keys has a clock that is 300 ms ahead.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -14,9 +13,8 @@ use trivet_client::orders::{Amount, Created, NewOrder, Orders, Submission};
 
 use super::cuts::{Cut, content};
 use super::pair::{Pair, Region};
-use crate::harness::{Cluster, Shim, eventually, rounds};
+use crate::harness::{Cluster, Shim, rounds};
 
-const LIMIT: &str = "[single-writes]\nmatch = { table = 'order_keys', verb = 'write' }\nlimit = '100000/s'\n";
 const PAUSE: Duration = Duration::from_millis(20);
 const REPEATS_AT_ONCE: usize = 8;
 
@@ -58,18 +56,6 @@ async fn checked_orders(region: &Region, prefix: &str, at: Option<Timestamp>) ->
     found
 }
 
-/// Submits orders until the client has learned of the limit, and writes an order later than its key.
-async fn await_single_writes(region: &Region, orders: &Orders) {
-    eventually("an order has a later version than its business key", || async {
-        let cart = format!("probe-{}", trivet_base::runtime::random_u64());
-        let order = submit(orders, &cart, "first").await.found.version;
-        let key = region.client.table("order_keys").get(format!("key/{cart}")).await.expect("read");
-        let key = key.body.expect("a business key").timestamp;
-        if key < order { Ok(()) } else { Err((key, order)) }
-    })
-    .await;
-}
-
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice mirror"]
 async fn no_cut_or_backup_has_an_order_without_its_business_key_and_no_repeat_creates_a_second() {
@@ -82,10 +68,7 @@ async fn no_cut_or_backup_has_an_order_without_its_business_key_and_no_repeat_cr
         pair.east.cluster.create_hash_table(table, 1).await;
         pair.east.cluster.transfer(table, "k", leader).await;
     }
-    pair.east.write("limit.toml", LIMIT);
-    pair.east.run("rule apply limit.toml").ok();
     let orders = Orders::new(pair.east.client.clone());
-    await_single_writes(&pair.east, &orders).await;
     submit(&orders, "kept", "first").await;
     pair.mirror();
 

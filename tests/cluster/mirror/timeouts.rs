@@ -8,6 +8,7 @@ use crate::harness::{Cluster, eventually, now_ms};
 /// Creates the tables of checkouts, with ten pieces of tea.
 fn open_shop(region: &Region) {
     region.run("order setup --checkout --shards 1").ok();
+    region.run("order expire --on-nodes off").ok();
     region.run("incr product_stock tea 10").ok();
 }
 
@@ -171,21 +172,16 @@ async fn restores_and_rollbacks_hold_the_timeouts_of_the_orders_that_they_bring_
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice mirror"]
-async fn an_unpaid_order_gets_a_timeout_if_only_the_orders_or_only_their_queue_go_back() {
+async fn an_unpaid_order_gets_a_timeout_if_it_comes_back_or_its_queue_was_dropped() {
     let shop = &Region::new("shop", Cluster::unstarted(1)).await;
     open_shop(shop);
     let id = &buy(shop, "cart");
     shop.run("backup place").ok();
     let before = shop.run("snapshot").ok();
-    let going_back = |table: &str| {
-        [
-            format!("restore place --replace --table {table}"),
-            format!("rollback {table} --all --to {} --yes", before.trim()),
-        ]
-    };
+    let rollback = format!("rollback orders --all --to {} --yes", before.trim());
 
     // A restore replaces the history, so the rollback comes first.
-    for (number, command) in going_back("orders").iter().rev().enumerate() {
+    for (number, command) in [&rollback, "restore place --replace --table orders"].into_iter().enumerate() {
         expire(shop, id).await;
         shop.run(command).ok();
         await_problem(shop, true).await;
@@ -194,13 +190,11 @@ async fn an_unpaid_order_gets_a_timeout_if_only_the_orders_or_only_their_queue_g
     }
     expire(shop, id).await;
 
-    for (number, command) in going_back("queue.order_timeouts").iter().rev().enumerate() {
-        let later = &buy(shop, &format!("later-{number}"));
-        shop.run(command).ok();
-        assert_held(shop, later, &format!("queue-{number}")).await;
-        shop.run("order expire --release").ok();
-        expire(shop, later).await;
-    }
+    let later = &buy(shop, "later");
+    shop.run("table drop queue.order_timeouts --yes").ok();
+    shop.run("order setup --checkout").ok();
+    assert_eq!(shop.run("order expire --release -o json").json()["released"], 1);
+    expire(shop, later).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -312,8 +306,8 @@ async fn a_restore_prefers_the_newer_data_to_the_later_backup_of_a_stopped_mirro
 async fn an_export_carries_the_named_steps_and_the_choice_of_timeouts_to_another_cluster() {
     let Pair { east, west } = &Pair::idle(Cluster::unstarted(1), Cluster::unstarted(1)).await;
     open_shop(east);
-    east.run(r#"put orders {/shop}/steps {"packed":{"status":"paid","after":["paid"]}}"#).ok();
-    east.run("order expire --on-nodes on").ok();
+    east.write("steps.json", r#"{"packed":{"status":"paid","after":["paid"]}}"#);
+    east.run("order steps --set steps.json").ok();
 
     let file = east.run("apply --export").ok();
     east.write("shop.toml", &file);
@@ -322,5 +316,5 @@ async fn an_export_carries_the_named_steps_and_the_choice_of_timeouts_to_another
     west.run("apply shop.toml").ok();
     west.run("order setup --checkout").ok();
     assert!(west.run("order steps").ok().contains("packed"), "{file}");
-    assert_eq!(west.run("order expire --on-nodes show -o json").json()["on_nodes"], true);
+    assert_eq!(west.run("order expire --on-nodes show -o json").json()["on_nodes"], false);
 }

@@ -149,19 +149,17 @@ async fn a_restore_changes_nothing_until_its_one_plan_is_approved() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
-async fn older_orders_need_a_confirmation_if_the_caller_cannot_hold_their_timeouts() {
+async fn orders_go_back_in_time_only_for_a_caller_who_may_change_their_timeouts() {
     let cluster = Secured::of(1);
     cluster.admin("order setup --checkout");
     cluster.admin("role create clerk --allow read,write,schema --table order*");
-    cluster.admin("role grant clerk --allow read,write,schema --table user_stats*");
+    cluster.admin("role grant clerk --allow read,write,schema --table user_* --table product_*");
     cluster.token("clerk", "clerk");
     cluster.admin("backup place");
 
-    let as_clerk = "--ca ca --token-file clerk";
-    let rollback = format!("{as_clerk} rollback orders --prefix x --to 0");
-    cluster.refuses(&rollback, 2, "timeouts can cancel");
-    cluster.run(&format!("{rollback} --yes")).ok();
-    cluster.refuses(&format!("{as_clerk} restore place --table orders --replace"), 2, "timeouts can cancel");
+    for command in ["rollback orders --all --to 0 --yes", "restore place --table orders --replace --yes"] {
+        cluster.refuses(&format!("--ca ca --token-file clerk {command}"), 7, "queue.order_timeouts");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -142,7 +142,7 @@ async fn a_repeat_with_the_new_secret_of_a_token_takes_no_second_effect() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice owners"]
-async fn a_forwarded_change_of_an_order_keeps_the_keys_the_rights_and_the_audit_record_of_its_caller() {
+async fn a_change_of_an_order_through_a_follower_keeps_the_keys_the_rights_and_the_audit_record_of_its_caller() {
     let cluster = Secured::prepare(Cluster::of_nodes(3, Node::relax_timers)).start();
     let shop = cluster.token("shop", "admin");
     cluster.token("till", "admin");
@@ -155,22 +155,13 @@ async fn a_forwarded_change_of_an_order_keeps_the_keys_the_rights_and_the_audit_
     let created = post(&cluster, "shop", "create", "/trivet.orders.v1.Orders/CreateOrder", order).await;
     let id = &created["order"]["orderId"];
 
-    let bearer = format!("authorization: Bearer {shop}\r\n");
-    let forwarded = async || {
-        let (_, metrics) = cluster.http(true, "GET /metrics", &bearer, "").await;
-        metrics.lines().find(|line| line.starts_with("trivet_order_calls_forwarded_total")).map(str::to_owned)
-    };
     let (shard, ..) = cluster.client(&shop).await.locate("orders", b"any").expect("a shard");
-    eventually("node 1 forwards", || async {
-        cluster.run(&format!("--cert tls shard transfer {} --to 2", shard.0));
-        let before = forwarded().await;
-        let update = json!({ "orderId": id, "who": "w", "fields": "{\"gift\":true}" });
-        let answer = post(&cluster, "shop", "gift", "/trivet.orders.v1.Orders/UpdateOrder", update).await;
-        (forwarded().await != before).then_some(()).ok_or(answer)
+    eventually("node 2 leads", || async {
+        let moved = cluster.run(&format!("--cert tls shard transfer {} --to 2", shard.0));
+        if moved.code == 0 { Ok(()) } else { Err(moved) }
     })
     .await;
 
-    let before = forwarded().await;
     let step = async |caller, to: &str| {
         let body = json!({ "orderId": id, "to": format!("ORDER_STATUS_{to}"), "who": "w" });
         post(&cluster, caller, "same", "/trivet.orders.v1.Orders/Transition", body).await
@@ -182,7 +173,6 @@ async fn a_forwarded_change_of_an_order_keeps_the_keys_the_rights_and_the_audit_
             assert_eq!(moved["repeated"], repeated, "{caller}: {moved}");
         }
     }
-    assert_ne!(forwarded().await, before);
 
     let logs = [1, 2, 3].map(|node| cluster.read(&format!("node{node}/audit.log"))).concat();
     let records = logs.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok());

@@ -37,8 +37,12 @@ pub const CREATED: &[(&str, &str)] = &[
 /// The tables in which the cluster keeps its own state.
 const OWN_TABLES: [&str; 3] = ["trivet.links", "trivet.quotas", "trivet.idempotency"];
 
-/// Whether the rights `has` cover all of `needs`.
+/// Whether the rights `has` cover all of `needs`, or all of one of its alternatives.
 pub fn covers(has: &str, needs: &str) -> bool {
+    if let Some((one, other)) = needs.split_once(" or ") {
+        return covers(has, one) || covers(has, other);
+    }
+
     fn words(right: &str) -> [&str; 3] {
         let mut words = right.split(' ');
         [(); 3].map(|()| words.next().unwrap_or_default())
@@ -197,17 +201,16 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
     let changed = ["orders", "order_keys", "product_stock", "user_balances", "queue.order_timeouts"];
     let needs = changed.map(|table| format!("read {table}, write {table}")).join(", ");
     add(shop, "Checkout", vec![], &format!("{both}, {needs}"));
-    let archived = with!(orders::UserStatsRequest { with_archived: true });
-    add(shop, "UserStats", archived, "read orders_by_user, read orders_archive_by_user");
     add(shop, "Transition", vec![], &format!("{both}, write orders"));
     add(shop, "UpdateOrder", vec![], &format!("{both}, write orders"));
     let jobs = vec![orders::UpdateJob { queue: "r".into(), ..Default::default() }];
     let with_job = with!(orders::UpdateOrderRequest { jobs: jobs });
     add(shop, "UpdateOrder", with_job, &format!("{both}, write orders, read queue.r, write queue.r"));
     add(shop, "GetOrder", with!(orders::GetOrderRequest { business_key: "k" }), &format!("{both}, read order_keys"));
-    add(shop, "ListOrders CountOrders ExportOrders", vec![], "read orders");
-    let selection = orders::OrderSelection { with_archived: true, ..Default::default() };
-    add(shop, "CountOrders ExportOrders", with!(orders::ExportOrdersRequest { selection: selection }), both);
+    add(shop, "ListOrders", vec![], "read orders");
+    add(shop, "CountOrders ExportOrders", vec![], both);
+    let selection = orders::OrderSelection { live_only: true, ..Default::default() };
+    add(shop, "CountOrders ExportOrders", with!(orders::ExportOrdersRequest { selection: selection }), "read orders");
     let reads = format!("{both}, read order_keys");
     add(shop, "EraseUser", with!(orders::EraseUserRequest { dry_run: true }), &reads);
     add(
@@ -216,15 +219,29 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
         vec![],
         &format!("{reads}, write orders, write order_keys, write orders_archive, schema orders"),
     );
-    let names =
-        "orders order_keys orders_archive product_base product_spec product_price orders_by_user user_stats products";
-    let needs = Vec::from_iter(names.split(' ').map(|name| format!("see {name}"))).join(", ");
-    add(shop, "SetUp", with!(orders::SetUpRequest { dry_run: true }), &needs);
+    let needs = "see orders, see order_keys, see orders_archive";
+    add(shop, "SetUp", with!(orders::SetUpRequest { dry_run: true }), needs);
     add(shop, "GetSteps", vec![], "read orders");
     add(shop, "SetSteps", vec![], "read orders, write orders");
     add(shop, "GetOrder", with!(orders::GetOrderRequest { order_id: "o" }), both);
     add(shop, "ListUserOrders", vec![], "read orders_by_user");
-    add(shop, "UserStats", vec![], "read user_stats");
+    add(shop, "UserStats", vec![], "read user_stats or read orders_by_user, read orders_archive_by_user");
+    add(shop, "ImportOrders ReplayOrders", vec![], &format!("{reads}, write orders, write order_keys"));
+    add(shop, "ReplayOrders", with!(orders::ReplayOrdersRequest { dry_run: true }), &reads);
+    let expired = ["orders", "product_stock", "user_balances", "queue.order_timeouts"];
+    let needs = expired.map(|table| format!("read {table}, write {table}")).join(", ");
+    add(shop, "ExpireOrders", vec![], &format!("{both}, {needs}"));
+    add(shop, "ExpireOnNodes HoldTimeouts", vec![], "read orders");
+    add(shop, "ExpireOnNodes", with!(orders::ExpireOnNodesRequest { on: true }), "read orders, write orders");
+    let held = "read orders, read queue.order_timeouts";
+    add(shop, "ReleaseTimeouts", with!(orders::ReleaseTimeoutsRequest { dry_run: true }), held);
+    add(shop, "ReleaseTimeouts", vec![], &format!("{held}, write queue.order_timeouts"));
+    let piped = |method: &str| {
+        let call = ServiceCall { method: format!("/{shop}/{method}"), ..Default::default() };
+        with!(PipelineRequest { calls: [Call { call: Some(call::Call::Service(call)), ..Call::default() }] })
+    };
+    add("trivet.v1.Kv", "Pipeline", piped("ListUserOrders"), "read orders_by_user");
+    add("trivet.v1.Kv", "Pipeline", piped("Transition"), &format!("{both}, write orders"));
     add(shop, "GetProduct", vec![], "read products");
     add(shop, "Archive", vec![], &format!("{both}, write orders, write orders_archive"));
 

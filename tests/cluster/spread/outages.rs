@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use trivet_base::types::{ReadLevel, Reason, ShardId};
 use trivet_client::Client;
-use trivet_client::orders::schema::VIEWS;
 use trivet_client::orders::{Orders, Status, key_for};
 use trivet_wire::proto::v1::kv_client::KvClient;
 use trivet_wire::proto::v1::{self, GetRequest, read_level};
@@ -23,6 +22,23 @@ const HEALTHY: [usize; 2] = [1, 2];
 const FUTILE_DEADLINE: Duration = Duration::from_secs(5);
 /// How often the test tries to kill a group before a notice is removed, which takes about two seconds.
 const KILLS_MAX: usize = 5;
+/// The definitions of the [`ORDER_VIEWS`]. A set-up would also create the archive, which must come later.
+const LIST: &str =
+    "kind = 'rekeyed'\nsources = [{ table = 'orders', partition_by = 'user_id', order_by = ['-created_ms'] }]";
+const TOTALS: &str = r#"
+kind = "aggregate"
+[aggregates]
+orders = "count"
+spent = "sum(amount)"
+first = "min(created_ms)"
+last = "max(created_ms)"
+trivet_credit = "sum(trivet_credit)"
+[[sources]]
+table = "orders"
+where = "doc.status != 'cancelled' && doc.status != 'refunded'"
+partition_by = "user_id"
+group_by = ["trivet_currency"]
+"#;
 
 /// Places the orders, and returns the nodes of each group. [`LOST`] has three of the catalog's five votes.
 async fn spread_orders(cluster: &Cluster, client: &Client) -> [[u64; 3]; GROUPS] {
@@ -41,9 +57,8 @@ async fn spread_orders(cluster: &Cluster, client: &Client) -> [[u64; 3]; GROUPS]
         cluster.create_hash_table(table, GROUPS as u32).await;
         place(cluster, table, &groups).await;
     }
-    for (view, definition) in VIEWS.into_iter().filter(|(view, _)| ORDER_VIEWS.contains(view)) {
-        let lines: Vec<&str> = definition.lines().filter(|line| !line.starts_with("shards")).collect();
-        create_view(cluster, &format!("shards = {GROUPS}\n{}", lines.join("\n")));
+    for (view, definition) in ORDER_VIEWS.into_iter().zip([LIST, TOTALS]) {
+        create_view(cluster, &format!("name = '{view}'\nshards = {GROUPS}\nwhole_transactions = false\n{definition}"));
         place(cluster, view, &groups).await;
     }
 
@@ -85,7 +100,7 @@ async fn assert_served(cluster: &Cluster, shopper: &mut Shopper) {
 
     let fresh = Some(read_level::Level::Linearizable(true));
     let level = Some(v1::ReadLevel { level: fresh, any_replica: true, ..v1::ReadLevel::default() });
-    let request = GetRequest { level, ..get("user_stats", format!("{{{}}}", shopper.user)) };
+    let request = GetRequest { level, ..get("user_stats", format!("{{{}}}:10/null", shopper.user)) };
     for node in cluster.ids().into_iter().filter(|&node| cluster.node(node).is_running()) {
         // A bare call is not repeated during an election. Its first answer must be right.
         let kv = KvClient::with_interceptor(cluster.bare(node), with_long_deadline);

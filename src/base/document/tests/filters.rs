@@ -186,6 +186,16 @@ fn a_filter_reads_the_last_of_two_fields_and_no_invalid_document() {
 }
 
 #[test]
+fn a_very_deep_field_that_no_test_reads_hides_no_document() {
+    let deep = format!("{}1{}", "[".repeat(100 * DEPTH_MAX), "]".repeat(100 * DEPTH_MAX));
+    let document = |deep: &str| format!(r#"{{"a":1,"deep":{deep},"b":{{"deep":{deep},"c":2}}}}"#);
+    for (test, expected) in [("a = 1", true), ("b.c = 2", true), ("d absent", true), ("b.c = 3", false)] {
+        assert_eq!(passes(test, &document(&deep)), expected, "{test}");
+    }
+    assert!(!passes("a = 1", &document(&deep.replace('1', "1,"))), "the deep field must still be JSON");
+}
+
+#[test]
 fn in_takes_a_bounded_list_of_scalars() {
     assert_eq!(check_filter_test(&FieldTest::one_of("a", 0..FILTER_VALUES_MAX)), Ok(()));
     for (wrong, cause) in [

@@ -1,16 +1,11 @@
 //! Classifies what a request may add to the tables of a quota.
 //!
-//! A node decides this from the request alone. So it recognizes begun work by the form of its writes, which is the same
-//! in all releases of the clients. Any client can imitate that form, so the node also limits the bytes of such writes.
+//! A service of the nodes marks its begun work. Clients run queues, so a node recognizes the steps of a job by the form of
+//! their writes. Any client can imitate that form, so the node also limits the bytes of such writes.
 
 use super::Rule;
 use crate::types::{Action, Condition, FieldEdit, Operation, QUEUE_TABLE_PREFIX, Request, Test};
 
-/// The tables of the order service that hold begun work.
-const ORDERS: &str = "orders";
-const ORDERS_ARCHIVE: &str = "orders_archive";
-/// The value of the row that takes the place of an archived order for an hour.
-const FENCE_VALUE: &[u8] = b"{}";
 /// The row of a queue that records the hold of its jobs after a recovery.
 const RECOVERED: &[u8] = b"recovered";
 /// A stored version has at most about this many bytes besides its key and value.
@@ -22,7 +17,7 @@ const VERSION_BYTES: usize = 50;
 pub enum Growth {
     /// The request only reads or removes data, or writes to other tables.
     Nothing,
-    /// The request continues an existing order or job.
+    /// The request continues an existing job, or begun work of a service.
     BegunWork {
         /// An upper bound of the added bytes.
         bytes: u64,
@@ -38,9 +33,9 @@ struct WriteParts<'a> {
 }
 
 impl Rule {
-    /// What a request to `table` may add to the tables of the rule's quota.
+    /// What a request to `table` may add to the tables of the rule's quota. `is_begun` is the mark of a service.
     #[doc(hidden)]
-    pub fn growth_by(&self, table: &str, request: &Request) -> Growth {
+    pub fn growth_by(&self, table: &str, request: &Request, is_begun: bool) -> Growth {
         let parts = match request {
             Request::Write(write) if self.counts_bytes_of(table) => WriteParts {
                 conditions: write.conditions.iter().map(|condition| (table, condition)).collect(),
@@ -60,10 +55,11 @@ impl Rule {
 
         let mut bytes = 0;
         for &(table, operation) in parts.operations.iter().filter(|(table, _)| self.counts_bytes_of(table)) {
-            if self.adds_nothing(&operation.action) || parts.is_fence(table, operation) {
+            if self.adds_nothing(&operation.action) {
                 continue;
             }
-            if !parts.continues_order(table, operation) && !parts.continues_job(table, operation) {
+            let is_marked = is_begun && !table.starts_with(QUEUE_TABLE_PREFIX);
+            if !is_marked && !parts.continues_job(table, operation) {
                 return Growth::NewData;
             }
             bytes += (operation.key.len() + operation.action.bytes() + VERSION_BYTES) as u64;
@@ -87,36 +83,6 @@ impl WriteParts<'_> {
     /// The conditions on the rows of one table.
     fn conditions_on(&self, table: &str) -> impl Iterator<Item = &Condition> {
         self.conditions.iter().filter(move |(name, _)| *name == table).map(|(_, condition)| *condition)
-    }
-
-    /// Whether the write applies only if a row of the orders exists.
-    fn requires_order_row(&self, key: &[u8]) -> bool {
-        self.conditions_on(ORDERS).any(|condition| condition.key == key && matches!(condition.test, Test::Version(_)))
-    }
-
-    /// Whether the write deletes an existing row of the orders whose key passes a test.
-    fn deletes_order_row(&self, is_wanted: impl Fn(&[u8]) -> bool) -> bool {
-        self.operations.iter().any(|(table, Operation { key, action })| {
-            *table == ORDERS && *action == Action::Delete && is_wanted(key) && self.requires_order_row(key)
-        })
-    }
-
-    /// Whether an operation writes the tiny row that replaces an archived order.
-    fn is_fence(&self, table: &str, operation: &Operation) -> bool {
-        let order_id = operation.key.strip_prefix(b"{").and_then(|rest| rest.strip_suffix(b"}/archived"));
-        let expires = matches!(&operation.action, Action::Put { value, ttl_ms: Some(_) } if value == FENCE_VALUE);
-        table == ORDERS && expires && order_id.is_some_and(|id| self.deletes_order_row(|key| key == id))
-    }
-
-    /// Whether an operation changes an order, archives it, or returns the stock or the debit of its checkout.
-    fn continues_order(&self, table: &str, operation: &Operation) -> bool {
-        match (&operation.action, table) {
-            (Action::Put { .. }, ORDERS) => self.requires_order_row(&operation.key),
-            // The archive gets the copy of an order only under a condition on its row.
-            (Action::Put { .. }, ORDERS_ARCHIVE) => self.conditions_on(table).any(|it| it.key == operation.key),
-            (Action::Add { .. }, _) => self.deletes_order_row(|key| key.ends_with(b"}/taken")),
-            _ => false,
-        }
     }
 
     /// Whether an operation belongs to a step of an existing job, or to the bookkeeping of its queue.
@@ -159,9 +125,13 @@ mod tests {
 
     /// The growth under a quota of all tables but `other`. `setting` is `quota` or `history_quota`.
     fn growth(setting: &str, transaction: Transaction) -> Growth {
+        growth_of(setting, transaction, false)
+    }
+
+    fn growth_of(setting: &str, transaction: Transaction, is_begun: bool) -> Growth {
         let fields = json!({"match": {"table": "*"}, "except": {"table": "other"}, setting: "1kB"});
         let rule = Rule::from_written("q", fields, false, &|_| Ok(0)).expect("a rule");
-        rule.growth_by("", &Request::Transact(transaction))
+        rule.growth_by("", &Request::Transact(transaction), is_begun)
     }
 
     #[test]
@@ -187,38 +157,22 @@ mod tests {
     }
 
     #[test]
-    fn begun_work_needs_an_existing_order_or_job_and_carries_nothing_else() {
-        let payment = write().when(ORDERS, "o", EXISTS).then(ORDERS, "o", put());
-        let returning = write().when(ORDERS, "{o}/taken", EXISTS).then(ORDERS, "{o}/taken", Action::Delete);
+    fn begun_work_needs_the_mark_of_a_service_or_an_existing_job_and_carries_nothing_else() {
+        let payment = write().when("t", "o", EXISTS).then("t", "o", put());
         let step = write().when("queue.q", "job/{0}a", EXISTS).then("queue.q", "job/{0}a", put());
-        assert_eq!(growth("quota", payment.clone()), Growth::BegunWork { bytes: 56 });
-        for begun in [
-            returning.clone().then("stock", "tea", add()),
-            step.clone().then("queue.q", "due/{0}1/a", put()),
-            write().then("queue.q", "recovered", put()),
-        ] {
+        assert_eq!(growth_of("quota", payment.clone(), true), Growth::BegunWork { bytes: 56 });
+        for begun in [step.clone().then("queue.q", "due/{0}1/a", put()), write().then("queue.q", "recovered", put())] {
             assert!(matches!(growth("quota", begun.clone()), Growth::BegunWork { .. }), "{begun:?}");
         }
 
+        let new_job = write().when("queue.q", "job/{0}b", Test::Absent).then("queue.q", "job/{0}b", put());
+        assert_eq!(growth_of("quota", new_job, true), Growth::NewData);
         for new in [
-            write().when(ORDERS, "o", Test::Absent).then(ORDERS, "o", put()),
-            payment.clone().then(ORDERS, "second", put()),
-            payment.then("stock", "tea", add()),
-            returning.then("stock", "tea", put()),
-            write().then(ORDERS_ARCHIVE, "o", put()),
+            payment,
             step.clone().when("queue.q", "job/{0}b", Test::Absent).then("queue.q", "job/{0}b", put()),
             step.then("queue.q", "job/{0}a", Action::Rollback { to: Timestamp(1) }),
         ] {
             assert_eq!(growth("quota", new.clone()), Growth::NewData, "{new:?}");
         }
-    }
-
-    #[test]
-    fn a_fence_adds_nothing_only_in_the_place_of_its_order() {
-        let fence = || Action::Put { value: Bytes::from_static(FENCE_VALUE), ttl_ms: Some(1) };
-        let removal = write().when(ORDERS, "o", EXISTS).then(ORDERS, "o", Action::Delete);
-        assert_eq!(growth("quota", removal.clone().then(ORDERS, "{o}/archived", fence())), Growth::Nothing);
-        assert_eq!(growth("quota", removal.clone().then(ORDERS, "{p}/archived", fence())), Growth::NewData);
-        assert_eq!(growth("quota", removal.then(ORDERS, "{o}/archived", put())), Growth::NewData);
     }
 }

@@ -63,7 +63,7 @@ impl Rule {
 
     /// The refusal of a request to `table` that may add new data to the tables of an exceeded quota.
     pub fn quota_refusal(&self, name: &str, table: &str, request: &Request) -> Option<Error> {
-        self.over_quota(name).filter(|_| self.growth_by(table, request) == Growth::NewData)
+        self.over_quota(name).filter(|_| self.growth_by(table, request, false) == Growth::NewData)
     }
 
     /// The error for anything that would grow the tables, if the quota is exceeded and not only observed.

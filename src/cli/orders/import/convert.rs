@@ -10,7 +10,8 @@ use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 
 use serde_json::value::RawValue;
-use trivet_client::orders::{CREDIT_FIELD, CURRENCY_FIELD, Status};
+use trivet_client::orders::Status;
+use trivet_client::orders::own_fields::{CREDIT_FIELD, CURRENCY_FIELD};
 
 use self::signs::{SignedItem, check_cancelled_totals, has_negative_prices, is_credit, sum};
 use super::mapping::{OrderMapping, Origins, REFUNDED_FIELD};

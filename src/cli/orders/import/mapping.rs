@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use trivet_client::orders::{CURRENCY_FIELD, Status};
+use trivet_client::orders::Status;
+use trivet_client::orders::own_fields::CURRENCY_FIELD;
 
 use super::expression::{self, Expression};
 use super::numbers::Rounding;

@@ -30,8 +30,10 @@ use serde_json::json;
 use tokio::sync::mpsc;
 use trivet_base::runtime::{Clock, Task, spawn_blocking};
 use trivet_base::types::{Action, Operation, Write};
+use trivet_client::orders::Orders;
+use trivet_client::orders::checks::IMPORT_DOCUMENTS_MAX;
 use trivet_client::orders::schema::{ORDER_KEYS, ORDERS};
-use trivet_client::orders::{CheckedImport, IMPORT_DOCUMENTS_MAX, Orders};
+use trivet_orders::CheckedImport;
 
 use self::files::OpenedOrders;
 use self::mapping::MappingOptions;
@@ -191,7 +193,8 @@ pub async fn run(args: Import, global: &Global) -> Ended {
     let mut reader = GroupReader::start(source);
     let import = |mut group: OrderGroup| async move {
         group.reject_too_large(global).await;
-        (orders.import_checked(&group.orders).await, group)
+        let documents = Vec::from_iter(group.orders.iter().map(|checked| checked.document().clone()));
+        (orders.import_and_compare(&documents).await, group)
     };
     let mut imported = stream::poll_fn(|context| reader.groups.poll_recv(context)).map(import).buffered(GROUPS_AT_ONCE);
 

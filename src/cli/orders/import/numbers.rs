@@ -4,7 +4,8 @@ use std::borrow::Cow;
 use std::fmt;
 
 use trivet_base::types::percent_encoded;
-use trivet_client::orders::{Amount, QUANTITY_MAX};
+use trivet_client::orders::Amount;
+use trivet_client::orders::checks::QUANTITY_MAX;
 
 /// Number of decimal places that [`ExactDecimal`] keeps.
 const PLACES: u32 = 20;

@@ -4,8 +4,10 @@ use std::path::Path;
 
 use serde_json::json;
 use trivet_client::orders::schema::{ORDER_KEYS, ORDERS};
-use trivet_client::orders::{Orders, Replay, Replayed, SortedLosses, Status};
+use trivet_client::orders::{Orders, Replayed, Status};
 use trivet_link::mirror::takeover::read_losses;
+use trivet_orders::SortedLosses;
+use trivet_wire::proto::orders::v1::ReplayOrdersRequest;
 
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
@@ -21,7 +23,7 @@ pub async fn run(file: &Path, dry_run: bool, global: &Global) -> Ended {
     }
 
     let orders = Orders::new(client);
-    let mut replay = Replay::new(&orders, dry_run);
+    let mut planned = Vec::new();
     let mut created = Vec::new();
     let mut updated = Vec::new();
     let mut refused = Vec::new();
@@ -30,10 +32,15 @@ pub async fn run(file: &Path, dry_run: bool, global: &Global) -> Ended {
     for lost in &lost_orders {
         let id = &lost.order.order_id;
         let shown = text::show(id.as_bytes());
-        let replayed = replay.order(lost).await.map_err(|error| {
-            let stop = Stop::from(error).about(format!("order {shown}"));
-            Stop { message: format!("{}; run the same command again to replay the rest", stop.message), ..stop }
-        })?;
+        let response = orders
+            .replay(ReplayOrdersRequest { orders: vec![lost.into()], dry_run, planned })
+            .await
+            .map_err(|error| {
+                let stop = Stop::from(error).about(format!("order {shown}"));
+                Stop { message: format!("{}; run the same command again to replay the rest", stop.message), ..stop }
+            })?;
+        planned = response.planned;
+        let replayed = response.results.into_iter().next().map_or(Replayed::Present, Replayed::from);
 
         holds_timeouts |= replayed == Replayed::Created && lost.order.status == Status::AwaitingPayment;
         let (list, verb) = match replayed {

@@ -7,7 +7,8 @@
 
 use bytes::Bytes;
 use trivet_base::runtime::Clock;
-use trivet_client::orders::{CheckedImport, ITEMS_MAX};
+use trivet_client::orders::checks::ITEMS_MAX;
+use trivet_orders::CheckedImport;
 
 use super::convert::{Converter, ItemPlace};
 use super::record::{FileRecord, Line};

@@ -2,7 +2,7 @@
 
 use chrono::format::{Parsed, StrftimeItems};
 use chrono::{FixedOffset, MappedLocalTime, NaiveDateTime, NaiveTime, TimeDelta, TimeZone};
-use trivet_client::orders::PLAUSIBLE_TIMES_MS;
+use trivet_orders::PLAUSIBLE_TIMES_MS;
 
 use super::numbers::ExactDecimal;
 

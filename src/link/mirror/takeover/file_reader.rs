@@ -9,7 +9,7 @@ use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use serde::Deserialize;
 use trivet_base::types::{Error, Result, Row, Timestamp};
-use trivet_client::orders::{LostWrites, SortedLosses};
+use trivet_orders::{LostWrites, SortedLosses};
 
 /// The fields of a line that a replay needs.
 #[derive(Deserialize)]

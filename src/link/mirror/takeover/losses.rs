@@ -16,7 +16,7 @@ use trivet_base::text;
 use trivet_base::types::{CutSchema, Error, MirrorCut, ReadLevel, Result, Row, TableDescriptor, TableId, Timestamp};
 use trivet_client::Client;
 use trivet_client::bulk::is_history_gone;
-use trivet_client::orders::COUNTER_TABLES;
+use trivet_orders::COUNTER_TABLES;
 
 use super::file::DraftFile;
 use crate::mirror::compare::{Mismatch, compare};

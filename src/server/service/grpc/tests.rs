@@ -128,7 +128,7 @@ async fn the_server_ends_a_call_before_its_client_times_out() {
     let (entry_point, gate) = testing::gated_node();
     let clock = Clock::system();
     let timeout = Duration::from_millis(200);
-    let kv = Kv::new(Edge::new(entry_point, Limits::default(), clock.clone()));
+    let kv = Kv::new(Library::new(Edge::new(entry_point, Limits::default(), clock.clone())));
     let mut request = Request::new(get("slow"));
     request.set_timeout(timeout);
     let started = clock.now();
@@ -320,7 +320,7 @@ async fn a_scan_pauses_while_its_next_page_does_not_fit_into_the_budget_of_answe
     let edge = Edge::new(large_rows, Limits::default(), Clock::system());
     let use_budget = || edge.answers().count(vec![0; 128 << 20].into(), None);
     let scan = Request::new(v1::ScanRequest { table: "t".into(), ..Default::default() });
-    let mut pages = Kv::new(edge.clone()).scan_pages(scan).await.expect("it begins");
+    let mut pages = Kv::new(Library::new(edge.clone())).scan_pages(scan).await.expect("it begins");
     pages.next().await.expect("open").expect("the first page");
 
     let unread = use_budget();

@@ -7,8 +7,8 @@ use prost::Message;
 use trivet_base::access::Right::{Backup, Cluster, Monitor, Users};
 use trivet_base::access::{Keys, Need};
 use trivet_base::types::Result;
-use trivet_client::orders::schema::{ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, PRODUCTS};
 use trivet_control::described_view;
+use trivet_wire::orders::tables::{ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, PRODUCTS};
 use trivet_wire::proto::orders::v1 as orders;
 use trivet_wire::proto::queue::v1 as queue;
 use trivet_wire::proto::v1;
@@ -265,7 +265,7 @@ pub const METHODS: &[MethodRecord] = &[
         by!(v1::ChangeSettingsRequest, operate),
         step!(v1::ChangeSettingsRequest, |request, _| Ok(steps::change_settings(request)))
     ),
-    // The next three services reach their tables with the node's certificate, so the guard checks these tables.
+    // The next three services reach their tables with all rights, so the guard checks these tables.
     method!(
         "/trivet.orders.v1.Orders/CreateOrder",
         Change,
@@ -314,18 +314,44 @@ pub const METHODS: &[MethodRecord] = &[
     method!(
         "/trivet.orders.v1.Orders/CountOrders",
         Read,
-        by!(orders::CountOrdersRequest, |scope, request| rights::select_orders(scope, request.selection)),
+        by!(orders::CountOrdersRequest, |scope, request| rights::scan_orders(scope, request.selection)),
         Exempt,
         console
     ),
     method!(
         "/trivet.orders.v1.Orders/ExportOrders",
         Read,
-        by!(orders::ExportOrdersRequest, |scope, request| rights::select_orders(scope, request.selection)),
+        by!(orders::ExportOrdersRequest, |scope, request| rights::scan_orders(scope, request.selection)),
         Exempt
     ),
     method!("/trivet.orders.v1.Orders/EraseUser", Change, by!(orders::EraseUserRequest, rights::erase_user), Exempt),
-    method!("/trivet.orders.v1.Orders/SetUp", Change, by!(orders::SetUpRequest, rights::set_up_orders), Exempt),
+    method!(
+        "/trivet.orders.v1.Orders/SetUp",
+        Change,
+        by!(orders::SetUpRequest, rights::set_up_orders),
+        step!(orders::SetUpRequest, |_, _| Ok(Some(steps::set_up_orders())))
+    ),
+    method!("/trivet.orders.v1.Orders/ImportOrders", Change, by!((), rights::import_orders), Exempt),
+    method!(
+        "/trivet.orders.v1.Orders/ReplayOrders",
+        Change,
+        by!(orders::ReplayOrdersRequest, rights::replay_orders),
+        Exempt
+    ),
+    method!("/trivet.orders.v1.Orders/ExpireOrders", Change, by!((), rights::expire_orders), Exempt),
+    method!(
+        "/trivet.orders.v1.Orders/ExpireOnNodes",
+        Change,
+        by!(orders::ExpireOnNodesRequest, rights::expire_on_nodes),
+        Exempt
+    ),
+    method!("/trivet.orders.v1.Orders/HoldTimeouts", Change, by!((), rights::hold_timeouts), Exempt),
+    method!(
+        "/trivet.orders.v1.Orders/ReleaseTimeouts",
+        Change,
+        by!(orders::ReleaseTimeoutsRequest, rights::release_timeouts),
+        Exempt
+    ),
     method!("/trivet.orders.v1.Orders/UserStats", Read, by!(orders::UserStatsRequest, rights::user_stats), Exempt),
     method!(
         "/trivet.orders.v1.Orders/GetProduct",

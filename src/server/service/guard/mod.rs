@@ -25,6 +25,7 @@ use axum::extract::{Request, State};
 use axum::http::header::AUTHORIZATION;
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::Response;
+use bytes::Bytes;
 use http_body_util::BodyExt;
 use serde_json::json;
 use tonic::Status;
@@ -36,7 +37,7 @@ use trivet_node::security::{Gatekeeper, Permit};
 use trivet_wire::{error_of_status, to_status};
 
 use self::plans::{Clearance, StartedStep};
-use self::record::{Access, MethodRecord};
+use self::record::{Access, ApprovalRule, MethodRecord, RightsCheck};
 use self::rights::{RECORDED_MAX, RightsScope};
 use super::edge::Edge;
 use super::explain::unknown_service;
@@ -52,6 +53,8 @@ const MESSAGE_BYTES_MAX: usize = 2 << 20;
 const MESSAGE_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long the guard waits for the newest catalog before it refuses a call that names an unknown table.
 const CATALOG_TIMEOUT: Duration = Duration::from_secs(10);
+
+const SET_UP_ORDERS: &str = "/trivet.orders.v1.Orders/SetUp";
 
 #[derive(Clone)]
 struct GrpcGuard {
@@ -95,18 +98,7 @@ impl GrpcGuard {
             Access::Message(check) => {
                 permit.admit().await?;
                 let (message, memory) = message(&self.edge, &mut request, MESSAGE_BYTES_MAX).await?;
-                let checked = || {
-                    let directory = self.node.directory();
-                    permit.check(|caller| check(&RightsScope { caller, directory: &directory }, message.clone()))
-                };
-                let described = match checked() {
-                    // The catalog cache may be outdated, or still empty after a restart.
-                    Err(error) if error.reason == Reason::UnknownTable => {
-                        self.node.member().catch_up_with_catalog(self.node.clock().now() + CATALOG_TIMEOUT).await?;
-                        checked()?
-                    }
-                    first => first?,
-                };
+                let described = check_rights(&self.node, &permit, check, &message).await?;
                 change = described.map(|described| (described, message, memory));
             }
         }
@@ -119,27 +111,87 @@ impl GrpcGuard {
             Clearance::Repeated => return Ok(empty_response()),
         };
 
-        // The audit log gets the change before it runs. If the log cannot be written, the call fails.
-        let id = format!("{:016x}", random_u64());
-        let shown = change.chars().take(RECORDED_MAX).collect::<String>();
-        let mut record = json!({ "id": id, "request": shown, "whole": shown == change });
-        if let Some(step) = &step {
-            record["approval"] = step.record.clone();
-        }
-        permit.record("change", record).await?;
+        let audit = AuditedChange::begin(permit, &change, step.as_ref()).await?;
 
-        // The mirror row recognises repeats itself, and a discard needs several writes.
-        let approved = step.as_ref().filter(|_| method != mirror::CHANGE_MIRROR).map(StartedStep::approved);
+        // These two calls recognise repeats themselves, and can need several writes.
+        let approved = step
+            .as_ref()
+            .filter(|_| ![mirror::CHANGE_MIRROR, SET_UP_ORDERS].contains(&method))
+            .map(StartedStep::approved);
         let response = as_approved_step(approved, next.run(request)).await;
         // A unary call that fails has its status in the headers.
         let error = Status::from_header_map(response.headers()).map(|status| error_of_status(&status, true));
-        let outcome = error.as_ref().map_or("OK", |error| error.reason.as_str());
-        permit.note("outcome", json!({ "id": id, "outcome": outcome }));
+        audit.finish(error.as_ref());
 
         if let Some(step) = step {
             Box::pin(step.finish(&self.node, error.as_ref())).await;
         }
         Ok(response)
+    }
+}
+
+/// Checks the rights that a request needs. Returns the description of a change for the audit log.
+async fn check_rights(node: &Node, permit: &Permit, check: RightsCheck, message: &Bytes) -> Result<Option<String>> {
+    let checked = || {
+        let directory = node.directory();
+        permit.check(|caller| check(&RightsScope { caller, directory: &directory }, message.clone()))
+    };
+    match checked() {
+        // The catalog cache may be outdated, or still empty after a restart.
+        Err(error) if error.reason == Reason::UnknownTable => {
+            node.member().catch_up_with_catalog(node.clock().now() + CATALOG_TIMEOUT).await?;
+            checked()
+        }
+        first => first,
+    }
+}
+
+/// Guards the call of a method on a pipelined stream, and replaces the stream's `permit` by that of the call.
+pub async fn clear_pipelined(
+    edge: &Edge,
+    permit: &mut Arc<Permit>,
+    method: &str,
+    message: Bytes,
+) -> Result<Option<AuditedChange>> {
+    let Some(&MethodRecord { path, access: Access::Message(check), approval: ApprovalRule::Exempt, .. }) =
+        methods::find(method)
+    else {
+        unreachable!("the stream takes only methods whose requests show their rights, and that need no approval")
+    };
+    let (node, _) = edge.entry_point().node().expect("only a node has permits");
+
+    *permit = Arc::new(permit.for_method(path));
+    permit.admit().await?;
+    match check_rights(node, permit, check, &message).await? {
+        Some(change) => AuditedChange::begin(permit.clone(), &change, None).await.map(Some),
+        None => Ok(None),
+    }
+}
+
+/// A change that the audit log has recorded, and whose outcome it still lacks.
+pub struct AuditedChange {
+    permit: Arc<Permit>,
+    id: String,
+}
+
+impl AuditedChange {
+    /// The audit log gets the change before it runs. If the log cannot be written, the call fails.
+    async fn begin(permit: Arc<Permit>, change: &str, step: Option<&StartedStep>) -> Result<AuditedChange> {
+        let id = format!("{:016x}", random_u64());
+        let shown = change.chars().take(RECORDED_MAX).collect::<String>();
+        let mut record = json!({ "id": id, "request": shown, "whole": shown == change });
+        if let Some(step) = step {
+            record["approval"] = step.record.clone();
+        }
+
+        permit.record("change", record).await?;
+        Ok(AuditedChange { permit, id })
+    }
+
+    /// Records the outcome.
+    pub fn finish(self, error: Option<&Error>) {
+        self.permit
+            .note("outcome", json!({ "id": self.id, "outcome": error.map_or("OK", |error| error.reason.as_str()) }));
     }
 }
 
@@ -152,7 +204,7 @@ fn empty_response() -> Response {
 }
 
 /// Returns the only message of a request with its memory, and leaves the same bytes in the request.
-async fn message(edge: &Edge, request: &mut Request, bytes_max: usize) -> Result<(bytes::Bytes, Reservation)> {
+async fn message(edge: &Edge, request: &mut Request, bytes_max: usize) -> Result<(Bytes, Reservation)> {
     let shape = MessageShape::of_method(request.uri().path());
     let reader = BodyReader::new(edge.clone(), tonic::body::Body::new(std::mem::take(request.body_mut())));
     let read = timeout(MESSAGE_TIMEOUT, reader.only_message(shape, bytes_max)).await;

@@ -44,8 +44,11 @@ pub(super) enum Access {
     /// All admitted callers. The service then checks the keys of each request.
     Rows,
     /// The callers that pass this check of the request's message.
-    Message(fn(&RightsScope<'_>, Bytes) -> Checked),
+    Message(RightsCheck),
 }
+
+/// Checks the rights that an encoded request needs.
+pub(super) type RightsCheck = fn(&RightsScope<'_>, Bytes) -> Checked;
 
 /// Whether a call needs an approved plan while approvals are on.
 #[derive(Clone, Copy)]

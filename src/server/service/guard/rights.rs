@@ -6,13 +6,14 @@ use std::fmt::Debug;
 use trivet_base::access::Right::{self, Cluster, Read, Schema, Users, Write};
 use trivet_base::access::{Keys, Need, Principal};
 use trivet_base::catalog::Directory;
-use trivet_base::types::{Error, Reason, Result, percent_encoded};
-use trivet_client::orders::EraseParams;
-use trivet_client::orders::schema::{ARCHIVE_BY_USER, CHECKOUT_TABLES, PRODUCT_STOCK, SetUp, USER_BALANCES};
-use trivet_client::orders::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, USER_STATS};
+use trivet_base::types::{Error, Result, percent_encoded};
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
+use trivet_orders::{erasure_needs, set_up_names, set_up_needs};
 use trivet_projection::Definition;
 use trivet_wire::access::AccessChange;
+use trivet_wire::orders::SetUp;
+use trivet_wire::orders::tables::{ARCHIVE_BY_USER, CHECKOUT_TABLES, PRODUCT_STOCK, TIMEOUTS_TABLE, USER_BALANCES};
+use trivet_wire::orders::tables::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, USER_STATS};
 use trivet_wire::proto::orders::v1 as orders;
 use trivet_wire::proto::queue::v1 as queue;
 use trivet_wire::proto::v1;
@@ -259,21 +260,16 @@ pub(super) fn checkout(scope: &RightsScope<'_>, request: orders::CheckoutRequest
     scope.reads(&[ORDERS_ARCHIVE]).map(|_| recorded)
 }
 
-/// The node creates the tables under its own name, which needs no approval. So it refuses while others would need one.
 pub(super) fn set_up_orders(scope: &RightsScope<'_>, request: orders::SetUpRequest) -> Checked {
     let options = SetUp::from(request);
-    let mut missing = options.names();
-    missing.iter().try_for_each(|name| scope.sees(name).map(drop))?;
+    let mut missing = set_up_names(&options, scope.directory.level().level);
+    missing.iter().filter(|name| !trivet_orders::is_view(name)).try_for_each(|name| scope.sees(name).map(drop))?;
     missing.retain(|name| !scope.directory.name_is_taken(name));
     if options.dry_run || missing.is_empty() {
         return Ok(None);
     }
 
-    options.needs(&missing).into_iter().try_for_each(|need| scope.caller.require(need))?;
-    if scope.directory.approvals().on {
-        let text = "new tables need approval, which this call cannot ask for: run `trivet order setup`";
-        return Err(Error::new(Reason::ApprovalRequired, text));
-    }
+    set_up_needs(&missing).into_iter().try_for_each(|need| scope.caller.require(need))?;
     Ok(Some(format!("{request:?}")))
 }
 
@@ -292,13 +288,65 @@ pub(super) fn select_orders(scope: &RightsScope<'_>, selection: Option<orders::O
 
 /// The audit log records who has erased a user, but not which one.
 pub(super) fn erase_user(scope: &RightsScope<'_>, request: orders::EraseUserRequest) -> Checked {
-    EraseParams::needs(request.dry_run).into_iter().try_for_each(|need| scope.caller.require(need))?;
+    erasure_needs(request.dry_run).into_iter().try_for_each(|need| scope.caller.require(need))?;
     Ok((!request.dry_run).then(|| ORDERS.to_owned()))
 }
 
+/// The lists of a user show nothing less than the totals.
 pub(super) fn user_stats(scope: &RightsScope<'_>, request: orders::UserStatsRequest) -> Checked {
-    let views: &[&str] = if request.with_archived { &[ORDERS_BY_USER, ARCHIVE_BY_USER] } else { &[USER_STATS] };
-    views.iter().try_fold(None, |_, view| scope.reads_tag(view, &request.user_id))
+    let of_totals = scope.reads_tag(USER_STATS, &request.user_id);
+    let of_lists =
+        || [ORDERS_BY_USER, ARCHIVE_BY_USER].iter().try_fold(None, |_, view| scope.reads_tag(view, &request.user_id));
+    of_totals.or_else(|refusal| of_lists().map_err(|_| refusal))
+}
+
+/// A count or an export has the archived orders by default.
+pub(super) fn scan_orders(scope: &RightsScope<'_>, selection: Option<orders::OrderSelection>) -> Checked {
+    let live_only = selection.is_some_and(|selection| selection.live_only);
+    scope.reads(if live_only { &[ORDERS] } else { &[ORDERS, ORDERS_ARCHIVE] })
+}
+
+pub(super) fn import_orders(scope: &RightsScope<'_>, (): ()) -> Checked {
+    let recorded = scope.writes(&[ORDERS, ORDER_KEYS], Keys::ALL, "")?;
+    scope.reads(&[ORDERS_ARCHIVE]).map(|_| recorded)
+}
+
+/// A replay takes stock and money, and puts jobs. A dry run only reads these tables.
+pub(super) fn replay_orders(scope: &RightsScope<'_>, request: orders::ReplayOrdersRequest) -> Checked {
+    let jobs = request.orders.iter().flat_map(|order| &order.jobs);
+    let queues: std::collections::BTreeSet<String> = jobs.map(|job| table_of_queue(&job.queue)).collect();
+    let mut tables = vec![ORDERS, ORDER_KEYS];
+    tables.extend(CHECKOUT_TABLES.into_iter().filter(|name| scope.directory.name_is_taken(name)));
+
+    scope.reads(&[ORDERS_ARCHIVE])?;
+    if request.dry_run {
+        return scope.reads(&tables);
+    }
+    tables.extend(queues.iter().map(String::as_str));
+    scope.writes(&tables, Keys::ALL, "")
+}
+
+pub(super) fn expire_orders(scope: &RightsScope<'_>, (): ()) -> Checked {
+    scope.reads(&[ORDERS_ARCHIVE])?;
+    scope.writes(&[ORDERS, PRODUCT_STOCK, USER_BALANCES, TIMEOUTS_TABLE], Keys::ALL, "")
+}
+
+pub(super) fn expire_on_nodes(scope: &RightsScope<'_>, request: orders::ExpireOnNodesRequest) -> Checked {
+    if request.on.is_some() { scope.writes(&[ORDERS], Keys::ALL, "") } else { scope.reads(&[ORDERS]) }
+}
+
+/// A cluster without the queue has no timeouts, so the call does nothing there.
+pub(super) fn hold_timeouts(scope: &RightsScope<'_>, (): ()) -> Checked {
+    if scope.directory.name_is_taken(TIMEOUTS_TABLE) {
+        scope.writes(&[TIMEOUTS_TABLE], Keys::ALL, "")
+    } else {
+        scope.reads(&[ORDERS])
+    }
+}
+
+pub(super) fn release_timeouts(scope: &RightsScope<'_>, request: orders::ReleaseTimeoutsRequest) -> Checked {
+    scope.reads(&[ORDERS, TIMEOUTS_TABLE])?;
+    if request.dry_run { Ok(None) } else { scope.writes(&[TIMEOUTS_TABLE], Keys::ALL, "") }
 }
 
 pub(super) fn transition(scope: &RightsScope<'_>, request: orders::TransitionRequest) -> Checked {
@@ -306,7 +354,7 @@ pub(super) fn transition(scope: &RightsScope<'_>, request: orders::TransitionReq
 }
 
 pub(super) fn update_order(scope: &RightsScope<'_>, request: orders::UpdateOrderRequest) -> Checked {
-    let cancels = request.to() == trivet_client::orders::Status::Cancelled.as_str();
+    let cancels = request.to() == trivet_wire::orders::Status::Cancelled.as_str();
     let queues: Vec<String> = request.jobs.iter().map(|job| table_of_queue(&job.queue)).collect();
     change_order(scope, &request.order_id, cancels, &queues)
 }

@@ -58,6 +58,11 @@ fn names_exempt_method(name: &str) -> bool {
     methods::find(&path).is_some_and(|record| matches!(record.approval, ApprovalRule::Exempt))
 }
 
+/// The setup of orders. It creates only what is missing, so it depends on no table.
+pub(super) fn set_up_orders() -> StepSummary {
+    StepSummary::new("create the missing tables and views of orders", [])
+}
+
 impl StepSummary {
     /// A change of these rows of the catalog.
     pub(super) fn new(title: impl Into<String>, rows: impl IntoIterator<Item = RowKey>) -> StepSummary {

@@ -7,7 +7,7 @@ use trivet_base::access::{Keys, Need, Right};
 use trivet_base::types::{LINKS_TABLE, LinkReport, MirrorReport, MirrorSchema};
 use trivet_control::without_key;
 use trivet_node::security::Permit;
-use trivet_wire::admin::{BalanceReport, SlowEntry, ViewDetails};
+use trivet_wire::admin::{BalanceReport, SlowEntry, TableDetails, ViewDetails};
 use trivet_wire::proto::v1;
 
 use crate::service::parts::Caller;
@@ -24,6 +24,21 @@ impl Visible {
     /// Whether the caller may know that this table exists.
     pub fn table(&self, name: &str) -> bool {
         self.0.as_ref().is_none_or(|permit| permit.sees(name))
+    }
+
+    /// The tables that the caller's list has. Who may change a protected table sees its whole set. Otherwise a rollback
+    /// could leave out a member without noticing.
+    pub fn tables(&self, mut tables: Vec<TableDetails>) -> Vec<TableDetails> {
+        let changed = tables.iter().map(|details| &details.table).filter_map(|table| {
+            let member = table.protection()?;
+            self.meets(Need::Table(Right::Schema, &table.name, Keys::ALL)).then(|| member.set.clone())
+        });
+        let sets: Vec<String> = changed.collect();
+
+        tables.retain(|TableDetails { table, .. }| {
+            self.table(&table.name) || (table.view.is_none() && sets.iter().any(|set| table.is_in_set(set)))
+        });
+        tables
     }
 
     /// Whether the caller may read all rows of this table.

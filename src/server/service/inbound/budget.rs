@@ -25,8 +25,6 @@ const SMALL_BYTES_MAX: usize = 64 << 10;
 /// A request up to this size is never refused. It needs less memory than the state of its call, and the number of calls
 /// has a limit.
 const TINY_BYTES_MAX: usize = 4 << 10;
-/// Relayed requests may hold one of this many parts of the budget. The others are for their calls and the audit log.
-const RELAY_PARTS: usize = 3;
 /// Pause before a client repeats a request for which the node had no memory.
 const RETRY_AFTER: Duration = Duration::from_millis(100);
 
@@ -58,16 +56,6 @@ impl RequestBudget {
         // Every valid request must fit, also with raised limits.
         let bytes_max = (LARGEST_MESSAGES * request_bytes_max(limits)).max(2 * list_bytes_max(limits));
         Arc::new(RequestBudget { held: AtomicUsize::new(0), bytes_max, percent: calls_percent() })
-    }
-
-    /// The further limit for the requests of orders, queues and leases. The node relays them to its own port, where they
-    /// need the budget again. If they could hold all of it, none of them would finish.
-    pub fn share_of_relayed(&self) -> Arc<RequestBudget> {
-        Arc::new(RequestBudget {
-            held: AtomicUsize::new(0),
-            bytes_max: self.bytes_max / RELAY_PARTS,
-            percent: self.percent,
-        })
     }
 
     /// A reservation without bytes.

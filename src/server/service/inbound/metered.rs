@@ -13,7 +13,7 @@ use tower::ServiceExt;
 use trivet_base::types::Error;
 use trivet_wire::to_status;
 
-use super::budget::{Reservation, request_bytes_max};
+use super::budget::request_bytes_max;
 use super::calls::{PIPELINE, PipelineBody};
 use super::reader::{BodyReader, PREFIX_BYTES};
 use super::shape::MessageShape;
@@ -22,8 +22,6 @@ use crate::service::protections;
 
 /// Maximum size of a message that has only a name and a few numbers. Such a message needs no reservation.
 pub const SHORT_MESSAGE_BYTES_MAX: usize = 4 << 10;
-/// The beginnings of the paths whose requests the node relays to its own port.
-const RELAYED: [&str; 2] = ["/trivet.orders.", "/trivet.queue."];
 
 type Request = http::Request<Body>;
 type Response = http::Response<Body>;
@@ -62,8 +60,8 @@ where
     // The reservation lasts until the service has answered.
     let reader = BodyReader::new(edge.clone(), body);
     let (body, _memory) = match MessageShape::of_single_request(parts.uri.path()) {
-        Some(shape) => match single_request(reader, shape, parts.uri.path(), &edge).await {
-            Ok((framed, memory, share)) => (Either::Left(Full::new(framed)), Some((memory, share))),
+        Some(shape) => match reader.only_message(shape, request_bytes_max(edge.limits())).await {
+            Ok((framed, memory)) => (Either::Left(Full::new(framed)), Some(memory)),
             Err(error) => return refuse(error),
         },
         None if parts.uri.path() == PIPELINE => {
@@ -73,23 +71,6 @@ where
         None => (Either::Right(short_messages(reader)), None),
     };
     service.oneshot(http::Request::from_parts(parts, body)).await
-}
-
-/// Reads the request of a unary call. Also returns its memory, and its part of the share of relayed requests.
-async fn single_request(
-    reader: BodyReader,
-    shape: &MessageShape,
-    path: &str,
-    edge: &Edge,
-) -> Result<(Bytes, Reservation, Option<Reservation>), Error> {
-    let (framed, memory) = reader.only_message(shape, request_bytes_max(edge.limits())).await?;
-    if !RELAYED.into_iter().any(|service| path.starts_with(service)) {
-        return Ok((framed, memory, None));
-    }
-
-    let mut share = edge.relayed_share().reservation();
-    share.grow(memory.bytes())?;
-    Ok((framed, memory, Some(share)))
 }
 
 /// The requests of any other stream, such as the credits of a worker.
@@ -123,32 +104,5 @@ impl<S: Clone, F: Future<Output = Result<Response, Infallible>>> Service<Request
 
     fn call(&mut self, request: Request) -> F {
         (self.serve)(self.service.clone(), self.edge.clone(), request)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use prost::Message;
-    use trivet_base::runtime::Clock;
-    use trivet_base::types::Limits;
-    use trivet_wire::proto::queue::v1::PutRequest;
-
-    use super::*;
-    use crate::service::testing;
-
-    #[tokio::test]
-    async fn relayed_requests_leave_memory_for_their_own_calls() {
-        const PUT: &str = "/trivet.queue.v1.Queue/Put";
-        let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
-        let message = PutRequest { key: "k".repeat(1 << 20), ..PutRequest::default() }.encode_to_vec();
-        let framed = Bytes::from([&[0], &(message.len() as u32).to_be_bytes()[..], &message].concat());
-
-        let mut admitted = Vec::new();
-        for _ in 0..200 {
-            let reader = BodyReader::new(edge.clone(), Body::new(axum::body::Body::from(framed.clone())));
-            admitted.extend(single_request(reader, MessageShape::of_method(PUT), PUT, &edge).await.ok());
-        }
-        assert_eq!(admitted.len(), 42);
-        edge.budget().reservation().grow(admitted.len() * message.len()).expect("their calls fit");
     }
 }

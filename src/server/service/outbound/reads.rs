@@ -47,7 +47,7 @@ pub enum ReadOrigin {
     /// A client.
     #[default]
     Client,
-    /// A node that serves orders or queues. The receiver may forward the read.
+    /// A node of the previous release that serves orders or queues. The receiver may forward the read.
     Library,
     /// A node that has forwarded the read.
     Router,

@@ -140,7 +140,7 @@ impl GetBatch {
             }
 
             // The work is done already. This future only lets the monitor record each get as a call.
-            let sender = CallSender { user: Some(&call.user), address, is_service: false };
+            let sender = CallSender { user: Some(&call.user), address, service: None };
             let subject = RowSubject::new(&decoded.table, &decoded.request, sender, permit.as_deref());
             let done = poll_fn(|_| {
                 cached.note_place();

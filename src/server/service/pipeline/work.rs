@@ -1,9 +1,10 @@
 //! The entries that run on a stream: calls, batches of gets, the probe, and the wait for new rules.
 
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::IpAddr;
 use std::pin::pin;
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use prost::Message;
 use tokio::sync::watch;
 use trivet_base::read_allowance::{self, Shortage};
@@ -33,9 +34,10 @@ pub(super) struct StartedEntry {
 
 /// What an entry does.
 pub(super) enum EntryWork {
-    /// Executes a call from this address. It is boxed, because its future keeps this value until the end. A call of
-    /// this node's own client has no stream.
-    Call(Box<Call>, Option<IpAddr>, Option<Arc<Permit>>, Option<StreamShare>),
+    /// Executes a call from this address. It is boxed, because its future keeps this value until the end.
+    Call(Box<Call>, Option<IpAddr>, Option<Arc<Permit>>, StreamShare),
+    /// Executes the call of another service.
+    Service(BoxFuture<'static, Answer>),
     /// Executes a batch of gets.
     Gets(Box<GetBatch>, Option<IpAddr>, Option<Arc<Permit>>),
     /// Measures how long calls wait for their turn.
@@ -70,7 +72,7 @@ struct AnswerForm {
     unless_version: Option<u64>,
     /// The number of conditions of a write.
     conditions: u32,
-    /// Whether a node has forwarded the call, or relays it for orders or queues.
+    /// Whether a node has forwarded the call, or if one of the previous release relays it for orders or queues.
     is_from_node: bool,
 }
 
@@ -108,6 +110,7 @@ pub(super) fn serve_entry(entry: StartedEntry) -> impl Future<Output = FinishedE
                 }
             }
             // The other futures are boxed, because every call's future has space for them.
+            EntryWork::Service(serving) => (EntryResult::Answer(serving.await), None),
             EntryWork::Gets(gets, address, permit) => {
                 (EntryResult::Gets(Box::pin(gets.serve(&edge, address, permit)).await), Some(Method::Get))
             }
@@ -137,7 +140,7 @@ fn decode_call(
     call: Call,
     address: Option<IpAddr>,
     permit: Option<Arc<Permit>>,
-    stream: Option<StreamShare>,
+    stream: StreamShare,
     arrived: Instant,
 ) -> (AnswerForm, Result<DecodedCall>) {
     let named_address = caller_address(&call, permit.as_deref());
@@ -180,7 +183,8 @@ fn decode_call(
             overrides_protection: incoming.overrides_protection,
         },
         options: ReadOptions { size_limit: SizeLimit::on_stream(incoming.partial), older, max_source_age },
-        account: stream.map(|stream| ReadAccount { origin, stream: Some(stream) }),
+        account: Some(ReadAccount { origin, stream: Some(stream) }),
+        service: None,
         is_pipelined: true,
     };
     // A write must not be abandoned.
@@ -237,20 +241,6 @@ fn encode_answer(edge: &Edge, form: AnswerForm, result: Result<Response>) -> Ans
 /// The answer to a read that exceeds the memory which its sender has reserved.
 fn ask_for_memory(id: u64, shortage: Shortage) -> Answer {
     Answer { id, answer: Some(v1::answer::Answer::NeededBytes(shortage.bytes as u64)) }
-}
-
-/// Executes a call of this node's own client, which has all rights. Limits, rules and metrics apply as on a stream. A
-/// read uses the allowance of the call that it serves.
-pub(in crate::service) async fn serve_own_call(edge: Edge, call: Box<Call>) -> Answer {
-    let at = edge.clock().now();
-    let work = EntryWork::Call(call, Some(Ipv4Addr::LOCALHOST.into()), None, None);
-    let finished = serve_entry(StartedEntry { edge: edge.clone(), work, size: 0, at }).await;
-
-    if let Some(method) = finished.method {
-        edge.answered(method, at);
-    }
-    let EntryResult::Answer(answer) = finished.done else { unreachable!("a call ends with its answer") };
-    answer
 }
 
 /// The size of an answer, or 0 if its call has had an effect.

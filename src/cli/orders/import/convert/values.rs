@@ -1,6 +1,7 @@
 //! Reads single values in the notation of their file: times, amounts, numbers and ids.
 
-use trivet_client::orders::{Amount, PLAUSIBLE_TIMES_MS};
+use trivet_client::orders::Amount;
+use trivet_orders::PLAUSIBLE_TIMES_MS;
 
 use super::Converter;
 use crate::import::cell::{Cell, DecimalMark};

@@ -9,7 +9,7 @@ const CALLS_MAX = 64;
 
 // `counter` belongs to one load of the list. It has the `selection`, and gets `running`, and then `total` or `failure`.
 export function countButton(counter, change) {
-  if (counter.total !== undefined) return h('strong.total', { role: 'status' }, `${count(counter.total, 'order')} in all`);
+  if (counter.total !== undefined) return h('strong.total', { role: 'status' }, `${count(counter.total, 'order')} in all, including the archive`);
 
   const onclick = async () => {
     if (counter.running) return;

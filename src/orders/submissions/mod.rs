@@ -1,0 +1,7 @@
+//! The three ways in which an order comes to exist: a submission, a checkout and an import. Each is one transaction.
+
+mod checkout;
+mod create;
+pub mod flaws;
+pub mod import;
+pub mod recent_sales;
