@@ -39,7 +39,7 @@ def admin(endpoint):
 
 @pytest.fixture(scope="session")
 def cli(endpoint):
-    def run(*arguments):
+    def run(*arguments, endpoint=endpoint):
         command = [os.environ["TRIVET_BINARY"], "--endpoints", endpoint, "--deadline", f"{TIMEOUT}s", *arguments]
         return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
 

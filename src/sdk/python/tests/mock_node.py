@@ -7,7 +7,7 @@ from functools import partial
 import grpc
 
 from trivet._core.routing import WAITED_MIN
-from trivet._proto import kv
+from trivet._proto import admin, kv
 
 NOT_SERVING = b"\x08\x02"
 THREADS = 32
@@ -24,7 +24,11 @@ class MockNode(grpc.GenericRpcHandler):
         self.calls: list[str] = []
         """The name of each call, or its key if it is a read."""
         self.responses: dict[str, bytes] = {}
-        """The encoded responses of the unary methods that it serves, by name."""
+        """The encoded responses of the unary methods that it serves, also on the stream, by name."""
+        self.level = 0
+        """The feature level in its topology."""
+        self.service_calls: list[kv.Call] = []
+        """The calls of services that have arrived on a stream."""
         self.release = threading.Event()
         """Lets the node answer the reads of the key `held`."""
         # By default, the server would end a connection because of the client's pings.
@@ -66,8 +70,10 @@ class MockNode(grpc.GenericRpcHandler):
             return self.responses[name]
         if name == "Check":
             return NOT_SERVING
-        if name == "List" or (name == "Topology" and not self.is_starting):
+        if name == "List":
             return b""
+        if name == "Topology" and not self.is_starting:
+            return admin.TopologyResponse(level=self.level).SerializeToString()
         ended = threading.Event()
         if name == "ChangesPage":
             ended.wait(HEARTBEAT)
@@ -83,10 +89,15 @@ class MockNode(grpc.GenericRpcHandler):
         self.calls.append("Pipeline")
         for request in requests:
             for call in kv.PipelineRequest.FromString(request).calls:
-                if not call.HasField("get"):
+                if call.HasField("service"):
+                    self.service_calls.append(call)
+                elif not call.HasField("get"):
                     self.calls.append("Batch")
+
                 if call.HasField("get") and (found := self._get(call.get)):
                     answer = kv.Answer(id=call.id, get=found)
+                elif (name := call.service.method.rpartition("/")[2]) in self.responses:
+                    answer = kv.Answer(id=call.id, service=self.responses[name])
                 elif self.reason:
                     answer = kv.Answer(
                         id=call.id, failure=kv.Failure(code=14, reason=self.reason, message="the mock is cut off")

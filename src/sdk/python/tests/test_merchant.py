@@ -1,5 +1,6 @@
 """The merchant's side of orders: set-up, lists, counts, erasure, currencies, and steps with effects."""
 
+import json
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal
@@ -13,7 +14,6 @@ from trivet import CurrencyTotals, Item, StepRule
 # More orders than one call of an erasure handles, and than one call of a count or an export does.
 ORDERS_OF_A_REGULAR = 260
 ORDERS_OF_A_SHOP = 16_500
-ROWS_PER_BATCH = 500
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -44,9 +44,11 @@ def test_set_up_creates_only_what_is_missing(trivet_endpoints, connect):
     assert set(db.orders.set_up(dry_run=True).values()) == {"missing"}
     assert set(db.orders.set_up(shards=1).values()) == {"created"}
 
-    states = db.orders.set_up(checkout=True, archived_stats=True, index=True, shards=2)
+    assert "product_base" not in {table.name for table in db.tables()}
+
+    states = db.orders.set_up(checkout=True, archived_stats=True, index=True, products=True, shards=2)
     created = {name for name, state in states.items() if state == "created"}
-    assert created >= {"product_stock", "orders_archive_by_user", "order_index_by_time"}
+    assert created >= {"product_stock", "product_base", "products", "order_index_by_time"}
     assert (states["orders"], db.describe_table("product_stock").shards) == ("present", 2)
 
     order = db.orders.create(key="k", user="ana", amount=1)
@@ -81,7 +83,9 @@ def test_lists_counts_and_exports_select_the_same_orders(db, name, day, monkeypa
     for package in ("aio", "_sync"):
         monkeypatch.setattr(f"trivet.{package}._all_orders.PAGE_MAX", 2)
     placed = ids(place(db, name, day, 5))
+    db.orders.set_steps({"packed": StepRule(status="paid", after=["paid"])})
     db.orders.transition(placed[1], "paid", who="bank")
+    db.orders.update(placed[1], who="store", to="packed")
     db.orders.transition(placed[2], "cancelled", who="desk")
 
     whole_day = {"since": day, "until": day + timedelta(days=1)}
@@ -91,10 +95,14 @@ def test_lists_counts_and_exports_select_the_same_orders(db, name, day, monkeypa
         ({"status": ["paid", "cancelled"]}, [2, 1]),
         ({"status": "refunded"}, []),
         ({"user": f"{name}-1"}, [3, 1]),
+        ({"step": "packed"}, [1]),
+        ({"filter": [("amount", ">", 2)]}, [4, 3]),
+        ({"user": f"{name}-0", "filter": [("amount", "in", [1, 2, 4])]}, [4, 2]),
         ({"since": day + timedelta(minutes=1), "until": day + timedelta(minutes=3)}, [2, 1]),
     ]:
         selected, wanted = whole_day | selection, [placed[number] for number in numbers]
         assert ids(db.orders.all(**selected)) == wanted
+        assert ids(db.orders.page(limit=2, **selected).orders) == wanted[:2]
         assert sorted(ids(db.orders.export(**selected))) == sorted(wanted)
         assert db.orders.count(**selected) == len(wanted)
 
@@ -102,14 +110,45 @@ def test_lists_counts_and_exports_select_the_same_orders(db, name, day, monkeypa
     assert ids([*oldest.items, *db.orders.all(oldest_first=True, cursor=oldest.cursor, **whole_day)]) == placed
 
 
-def test_counts_and_exports_include_archived_orders_on_request(db, cli, name):
+def test_archiving_changes_no_count_export_or_total(db, cli, name):
     order = db.orders.create(key=name, user=name, amount=1)
-    db.orders.transition(order.id, "cancelled", who="desk")
+    for status in ("paid", "shipped", "completed"):
+        db.orders.transition(order.id, status, who="desk")
     eventually(lambda: cli("order", "archive", "--older-than", "1ms") and db.orders.get_by_key(name).archived)
 
-    assert (db.orders.count(user=name), db.orders.count(user=name, with_archived=True)) == (0, 1)
-    assert db.orders.export(user=name).all() == []
-    assert db.orders.export(user=name, with_archived=True).all() == [db.orders.get(order.id)]
+    archived = [db.orders.get(order.id)]
+    for choice, wanted in [
+        ({}, archived),
+        ({"with_archived": True}, archived),
+        ({"live_only": True}, []),
+        ({"with_archived": False}, []),
+    ]:
+        assert db.orders.export(user=name, **choice).all() == wanted
+        assert db.orders.count(user=name, **choice) == db.orders.stats(name, **choice).orders == len(wanted)
+
+    assert db.orders.page(user=name).orders == db.orders.all(user=name).all() == []
+    assert db.orders.page(user=name, with_archived=True).orders == archived
+    assert db.orders.all(user=name, with_archived=True).all() == archived
+
+
+def test_the_tables_of_orders_refuse_raw_writes(db, name):
+    order = db.orders.create(key=name, user=name, amount=1)
+    for table in ("orders", "order_keys", "orders_archive"):
+        with pytest.raises(trivet.Invalid):
+            db.table(table).put(order.id, "paid")
+    assert db.orders.get(order.id) == order
+
+
+def test_fields_that_a_reader_could_not_parse_are_refused(db, name):
+    deep = {}
+    for _ in range(65):
+        deep = {"in": deep}
+    for fields in (deep, {"n": Decimal("1e999999999")}):
+        with pytest.raises(trivet.Invalid, match="INVALID_REQUEST"):
+            db.orders.create(key=name, user=name, amount=1, fields=fields)
+    with pytest.raises(ValueError, match="surrogate"):
+        db.orders.create(key=name, user=name, amount=1, fields={"note": "\ud83d"})
+    assert db.orders.get_by_key(name) is None
 
 
 def test_an_erasure_removes_the_user_and_keeps_the_amounts(db, name):
@@ -138,24 +177,17 @@ def test_a_long_erasure_continues_to_its_end(admin, name):
     assert (admin.orders.count(user=name), admin.orders.count(user=erasure.new_user)) == (0, ORDERS_OF_A_REGULAR)
 
 
-def test_a_long_count_and_a_long_export_continue_to_their_end(trivet_db):
+def test_a_long_count_and_a_long_export_continue_to_their_end(trivet_db, trivet_endpoints, cli, tmp_path):
     db = trivet_db.within(TIMEOUT)
-    table, order = db.table("orders"), db.orders.create(key="k", user="ana", amount=1)
-    # Copies of a row are much faster than real orders.
-    stored = table.get(order.id).value
-    for first in range(0, ORDERS_OF_A_SHOP, ROWS_PER_BATCH):
-        with table.batch() as batch:
-            for number in range(first, first + ROWS_PER_BATCH):
-                batch.put(f"{{copy}}{number}", stored)
-    assert db.orders.count() == ORDERS_OF_A_SHOP + 1
+    db.orders.set_up(shards=1)
+    order = {"user_id": "ana", "status": "paid", "amount": 1, "items": [], "created_ms": 1_700_000_000_000}
+    file = tmp_path / "orders.jsonl"
+    file.write_text("".join(json.dumps({"order_id": f"n-{n}", **order}) + "\n" for n in range(ORDERS_OF_A_SHOP)))
+    cli("order", "import", file, endpoint=trivet_endpoints)
+    assert db.orders.count() == ORDERS_OF_A_SHOP
 
     pages = [len(page.items) for page in db.orders.export().pages()]
-    assert len(pages) > 1 and sum(pages) == ORDERS_OF_A_SHOP + 1
-
-    table.patch(order.id, set={"items": "damaged"})
-    for read in (lambda: list(db.orders.export()), db.orders.page):
-        with pytest.raises(trivet.Conflict, match=f"{order.id} of orders is not a valid order"):
-            read()
+    assert len(pages) > 1 and sum(pages) == ORDERS_OF_A_SHOP
 
 
 def test_a_listed_order_is_changed_by_its_revision(db, name):
@@ -239,7 +271,7 @@ def test_each_read_of_orders_obeys_the_bound_on_the_source_age(trivet_db):
         lambda: bounded.get_by_key("k"),
         lambda: bounded.of_user("ana").all(),
         lambda: bounded.stats("ana"),
-        lambda: bounded.stats("ana", with_archived=True),
+        lambda: bounded.stats("ana", live_only=True),
         lambda: bounded.product("tea"),
         lambda: bounded.page(),
         lambda: bounded.page(user="ana"),
@@ -252,7 +284,7 @@ def test_the_fixture_takes_orders_of_several_threads_at_once(trivet_db):
     orders = trivet_db.within(TIMEOUT).orders
     with ThreadPoolExecutor(4) as pool:
         list(pool.map(lambda key: orders.create(key=key, user="ana", amount=1), "abcd"))
-    assert orders.stats("ana", with_archived=True).orders == 4
+    assert orders.stats("ana").orders == 4
 
 
 def test_the_fixture_takes_stock_and_a_checkout_at_once(trivet_db):
@@ -260,6 +292,13 @@ def test_the_fixture_takes_stock_and_a_checkout_at_once(trivet_db):
     db.table("product_stock").increment("tea", 3)
     db.orders.checkout(key="k", user="ana", amount=1, items={"tea": 2})
     assert db.table("product_stock").get("tea").json == 1
+
+
+def test_the_fixture_sets_products_up_only_for_a_test_that_uses_them(trivet_db):
+    db = trivet_db.within(TIMEOUT)
+    db.orders.create(key="k", user="ana", amount=1)
+    assert "product_base" not in {table.name for table in db.tables()}
+    assert db.orders.product("tea") is None
 
 
 def test_the_fixture_sets_nothing_up_for_a_test_with_its_own_tables(trivet_db):

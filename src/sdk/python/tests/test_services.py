@@ -58,8 +58,8 @@ def test_pages_have_exact_cursors(table, admin):
 
 
 @pytest.fixture(scope="session")
-def shop(cli):
-    cli("order", "setup", "--checkout", "--shards", "1")
+def shop(admin):
+    admin.orders.set_up(checkout=True, products=True, shards=1)
 
 
 def test_orders(db, shop, name):
@@ -113,11 +113,12 @@ def test_an_order_has_named_steps_refunds_later_fields_and_credit_notes(db, shop
     assert (note.credit, stats.spent, stats.credited, stats.net) == (10, Decimal("9.90"), 10, Decimal("-0.10"))
 
 
-def test_a_checkout_that_is_refused_in_its_response_raises_the_same_errors(connect):
+@pytest.mark.parametrize("level", [5, 6])
+def test_a_checkout_that_is_refused_in_its_response_raises_the_same_errors(connect, level):
     cart = {"key": "cart", "user": "ana", "amount": 5, "items": {"tea": 2}}
     shortage = messages.Shortage(product_id="tea", wanted=2, available=1)
     with contextlib.closing(MockNode()) as node:
-        db = connect(node.endpoint)
+        db, node.level = connect(node.endpoint), level
         node.responses["Checkout"] = messages.CheckoutResponse(shortage=shortage).SerializeToString()
         with pytest.raises(trivet.OutOfStock) as short:
             db.orders.checkout(**cart)
@@ -139,6 +140,14 @@ def test_a_checkout_takes_everything_or_nothing(db, shop, name):
     order = db.orders.checkout(items={name: 2}, debit=5, pay_within=60, **cart)
     assert (db.table("product_stock").get(name).json, db.table("user_balances").get(name).json) == (1, 500)
     assert db.queue(name).get(order.id).json == {"to": "ana"} and db.queue(name).counts().delayed == 1
+
+
+def test_an_unpaid_checkout_returns_its_stock(db, shop, name):
+    stock = db.table("product_stock")
+    stock.increment(name, 1)
+    order = db.orders.checkout(key=name, user=name, amount=1, items={name: 1}, pay_within=0.001)
+    eventually(lambda: stock.get(name).json == 1)
+    assert db.orders.get(order.id).status == "cancelled"
 
 
 def test_the_life_of_a_job(db, name):

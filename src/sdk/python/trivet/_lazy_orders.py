@@ -19,7 +19,8 @@ from trivet._sync._core import Core
 from trivet.errors import NotFound
 
 # The tables of orders that a shop fills itself, often before its first order.
-_SHOP_TABLE = re.compile(r"table '(product_stock|user_balances|product_base|product_spec|product_price)'")
+_CHECKOUT_TABLE = re.compile(r"table '(product_stock|user_balances)'")
+_PRODUCT_TABLE = re.compile(r"table '(product_base|product_spec|product_price)'")
 
 
 class _SettingUpCore(Core):
@@ -27,7 +28,7 @@ class _SettingUpCore(Core):
         super().__init__(settings)
         self._db = db
         self._setting_up = threading.Lock()
-        self._is_set_up = False
+        self._is_set_up = self._has_products = False
 
     def call(
         self,
@@ -45,16 +46,17 @@ class _SettingUpCore(Core):
             begun = monotonic()
             if not _needs_orders(method, missing):
                 raise
+            products = method is methods.GET_PRODUCT or _PRODUCT_TABLE.search(missing.message) is not None
 
-        self._set_up()
+        self._set_up(products)
         later = None if deadline is None else deadline + monotonic() - begun
         return super().call(method, request, origin, place, deadline=later, wait=wait)
 
-    def _set_up(self) -> None:
+    def _set_up(self, products: bool) -> None:
         with self._setting_up:
-            if not self._is_set_up:
-                self._db.orders.set_up(checkout=True, archived_stats=True, shards=1)
-                self._is_set_up = True
+            if not (self._has_products if products else self._is_set_up):
+                self._db.orders.set_up(checkout=True, archived_stats=True, products=products, shards=1)
+                self._is_set_up, self._has_products = True, products
 
 
 def _needs_orders(method: Method[R], missing: NotFound) -> bool:
@@ -65,7 +67,7 @@ def _needs_orders(method: Method[R], missing: NotFound) -> bool:
 
     # A test that describes or drops such a table manages it itself.
     uses_rows = method.path.startswith("/trivet.v1.Kv/") or method is methods.TRANSACT_WITH_JOBS
-    return uses_rows and _SHOP_TABLE.search(missing.message) is not None
+    return uses_rows and any(table.search(missing.message) for table in (_CHECKOUT_TABLE, _PRODUCT_TABLE))
 
 
 def set_up_on_demand(db: Client) -> None:

@@ -45,6 +45,7 @@ export {
 } from "./orders/orders.js";
 export type {
   AllOrdersOptions,
+  ArchiveOptions,
   CountOrdersOptions,
   ExportOrdersOptions,
   OrderPage,

@@ -22,7 +22,7 @@ type NodeProcess = ChildProcessByStdio<Writable, Readable, null>;
 
 /** Options of `startTestCluster`. Those of `ConnectOptions` apply to its client. */
 export interface TestClusterOptions extends Omit<ConnectOptions, "tls" | "token"> {
-  /** Whether the cluster has the tables and views of orders and checkouts. The default is true. */
+  /** Whether the cluster has the tables and views of orders, checkouts and products. The default is true. */
   orders?: boolean | undefined;
 }
 
@@ -66,7 +66,8 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
   try {
     const endpoint = await endpointOf(node, ended);
     db = connect(endpoint, connectOptions);
-    if (orders) await db.orders.setUp({ checkout: true, archivedStats: true, shards: 1, timeoutMs: START_TIMEOUT_MS });
+    const parts = { checkout: true, archivedStats: true, products: true };
+    if (orders) await db.orders.setUp({ ...parts, shards: 1, timeoutMs: START_TIMEOUT_MS });
 
     node.unref();
     for (const pipe of [node.stdin, node.stdout]) if (pipe instanceof Socket) pipe.unref();

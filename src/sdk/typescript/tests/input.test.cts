@@ -143,10 +143,14 @@ test("wrong arguments are refused without a connection", async (t) => {
     ...[{ ifRevision: undefined }, { ifRevision: 1n }, { toUser: "" }, { jobs: [{ queue: "q", key: "k" }] }].map(
       (options) => () => db.orders.update("id", bad({ who: "desk", ...options })),
     ),
-    ...[{ user: undefined }, { status: "lost" }, { limit: 501 }, { token: "?" }, { withArchived: true }].map(
+    ...[{ user: undefined }, { status: "lost" }, { limit: 501 }, { token: "?" }, { liveOnly: true }].map(
       (options) => () => db.orders.page(bad(options)),
     ),
     () => db.orders.export(bad({ limit: 1 })),
+    ...[{ step: undefined }, { filter: ["amount", ">", 1] }, { liveOnly: "no" }].map(
+      (options) => () => db.orders.count(bad(options)),
+    ),
+    () => db.orders.stats("ana", { liveOnly: true, withArchived: true }),
     () => db.orders.erase("ana", bad({ dryRun: undefined })),
     ...[
       { key: "a" },

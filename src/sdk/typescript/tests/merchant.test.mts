@@ -4,10 +4,10 @@
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import { after, test } from "node:test";
 
-import { Conflict, type Order, type Pages } from "trivet";
+import { Conflict, Decimal, Invalid, type Order, type Pages } from "trivet";
 import { startTestCluster } from "trivet/testing";
 
-import { range, TIMEOUT_MS, trivet, unique } from "./support.mjs";
+import { range, TIMEOUT_MS, trivet, unique, until } from "./support.mjs";
 
 const { db, endpoint, close } = await startTestCluster({ timeoutMs: TIMEOUT_MS });
 const { orders } = db;
@@ -24,10 +24,12 @@ async function sortedKeys(list: Pages<Order>): Promise<string[]> {
 test("orders are paged in both directions, counted and exported, without and with the index", async () => {
   const keys = range(7).map((number) => `k${number}`);
   await db.table("product_stock").increment("tea", keys.length);
+  await orders.setSteps({ packed: { status: "paid", after: ["paid"] } });
   for (const [number, key] of keys.entries()) {
     const order = { key, user: number < 2 ? "ben" : "ana", amount: "1.00", createdMs: 1000 + number };
     const { id } = await orders.checkout({ ...order, items: [{ product: "tea", quantity: 1 }] });
     if (number % 2 === 1) await orders.transition(id, "paid", { who: "till" });
+    if (number === 3) await orders.update(id, { who: "store", to: "packed", fields: { channel: "app" } });
   }
 
   for (const index of [false, true]) {
@@ -50,8 +52,12 @@ test("orders are paged in both directions, counted and exported, without and wit
       [{ status: ["paid", "awaiting_payment"] }, keys],
       [{ sinceMs: 1002, untilMs: 1004 }, ["k2", "k3"]],
       [{ user: "ben" }, ["k0", "k1"]],
+      [{ step: "packed" }, ["k3"]],
+      [{ filter: [["channel", "=", "app"]] }, ["k3"]],
+      [{ user: "ben", filter: [["business_key", "in", ["k1", "k2"]]] }, ["k1"]],
     ] as const) {
       deepEqual(await sortedKeys(orders.all(selection)), expected);
+      deepEqual(keysOf((await orders.page(selection)).orders).sort(), expected);
       deepEqual(await sortedKeys(orders.export(selection)), expected);
       equal(await orders.count(selection), expected.length);
     }
@@ -66,27 +72,62 @@ test("a set-up reports what it has created, and a dry run creates nothing", asyn
   deepEqual(await empty.db.tables(), []);
 
   const plain = await empty.db.orders.setUp({ shards: 2, timeoutMs: TIMEOUT_MS });
-  deepEqual([plain.orders, plain.product_stock], ["created", undefined]);
+  deepEqual([plain.orders, plain.product_stock, plain.products], ["created", undefined, undefined]);
   equal((await empty.db.describeTable("orders")).shards, 2);
 
-  const full = await empty.db.orders.setUp({ checkout: true, archivedStats: true, index: true, dryRun: true });
+  const parts = { checkout: true, archivedStats: true, index: true, products: true };
+  const full = await empty.db.orders.setUp({ ...parts, dryRun: true });
   deepEqual(
-    [full.orders, full.product_stock, full.orders_archive_by_user, full.order_index_by_time],
+    [full.orders, full.product_stock, full.products, full.order_index_by_time],
     ["present", "missing", "missing", "missing"],
   );
 });
 
-test("an archived order is found by its key, and is counted and exported on request", async () => {
+test("an archived order is found by its key, and stays in counts, exports and totals", async () => {
   const user = unique("user");
   const { id } = await orders.create({ key: user, user, amount: "1.00" });
   equal((await orders.getByKey(user))?.id, id);
   equal(await orders.getByKey("missing"), null);
 
-  await orders.transition(id, "cancelled", { who: "desk" });
+  for (const status of ["paid", "shipped", "completed"] as const) await orders.transition(id, status, { who: "desk" });
   await trivet(["--endpoints", endpoint, "order", "archive", "--older-than", "0s"]);
-  const [exported] = await orders.export({ user, withArchived: true }).toArray();
-  deepEqual([exported?.archived, exported], [true, await orders.getByKey(user)]);
-  deepEqual([await orders.count({ user }), await orders.count({ user, withArchived: true })], [0, 1]);
+  const archived = await orders.getByKey(user);
+  ok(archived?.archived);
+
+  for (const [choice, expected] of [
+    [{}, [archived]],
+    [{ withArchived: true }, [archived]],
+    [{ liveOnly: true }, []],
+    [{ withArchived: false }, []],
+  ] as const) {
+    deepEqual(await orders.export({ user, ...choice }).toArray(), expected);
+    equal(await orders.count({ user, ...choice }), expected.length);
+    equal((await orders.stats(user, choice)).orders, expected.length);
+  }
+  deepEqual((await orders.page({ user })).orders, []);
+  deepEqual((await orders.page({ user, withArchived: true })).orders, [archived]);
+  deepEqual(await orders.all({ user, withArchived: true }).toArray(), [archived]);
+});
+
+test("raw writes to the tables of orders are refused, and so are fields that a reader could not parse", async () => {
+  const user = unique("user");
+  const { id } = await orders.create({ key: unique("k"), user, amount: "1.00" });
+  for (const table of ["orders", "order_keys", "orders_archive"])
+    await rejects(db.table(table).put(id, "paid"), Invalid);
+
+  const deep = range(65).reduce<object>((inner) => ({ in: inner }), {});
+  for (const fields of [deep, { note: "\ud83d" }, { n: new Decimal("1e999999999") }])
+    await rejects(orders.create({ key: user, user, amount: "1.00", fields }), { reason: "INVALID_REQUEST" });
+  equal(await orders.count({ user }), 1);
+});
+
+test("an unpaid checkout returns its stock", async () => {
+  const [product, stock] = [unique("product"), db.table("product_stock")];
+  await stock.increment(product, 1);
+  const items = [{ product, quantity: 1 }];
+  const { id } = await orders.checkout({ key: product, user: product, amount: "1.00", items, payWithinMs: 1 });
+  await until(async () => (await stock.get(product))?.json === 1);
+  equal((await orders.get(id))?.status, "cancelled");
 });
 
 test("a listed order moves to an account and puts jobs, if it has its revision", async () => {

@@ -18,6 +18,8 @@ export interface Call {
   user?: string;
   seen?: string;
   traceparent?: string;
+  deadlineMs?: number;
+  service?: { method: string; request: Buffer };
   get?: { key: Buffer; level?: { maxAgeMs?: string; any?: boolean; orOlderMs?: string } };
   write?: { request: object; operations: object[] };
 }
@@ -54,6 +56,12 @@ export class Mock {
     if (definition === undefined) throw new Error(`there is no method ${method}`);
     this.server.addService({ [method]: definition }, { [method]: handler });
   }
+}
+
+/** The fields of the answer to a call of orders on the stream. */
+export function orderAnswer({ service }: Call, response: object): object {
+  const methods = Object.values(SERVICES["trivet.orders.v1.Orders"] as grpc.ServiceDefinition);
+  return { service: methods.find(({ path }) => path === service?.method)?.responseSerialize(response) };
 }
 
 export function refusal(reason: string, code = grpc.status.UNAVAILABLE, retryAfterMs?: number): object {

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { AlreadyExists, Conflict, OutOfBounds, type Transaction } from "trivet";
 
-import { client, db, ENDPOINT, newTable, range, trivet, unique } from "./support.mjs";
+import { client, db, ENDPOINT, newTable, range, unique } from "./support.mjs";
 
 const [left, right] = await Promise.all([newTable<number>(), newTable<number>()]);
 
@@ -90,7 +90,7 @@ test("a job is put if and only if its transaction is applied", async () => {
 });
 
 test("orders are created once, checked out, moved and listed", async (t) => {
-  await trivet(["order", "setup", "--checkout"]);
+  await db.orders.setUp({ checkout: true, products: true });
   const [user, productId, queue] = [unique("user"), unique("tea"), unique("q")];
   const order = { key: unique("cart"), user, amount: "12.50", fields: { currency: "EUR" }, createdMs: 1000 };
   const created = await db.orders.create(order);

@@ -25,7 +25,15 @@ class Method(Generic[R]):
     """Timeout of the first attempts. A healthy node responds much faster."""
     urgent: bool = False
     """The call never waits behind a burst of other calls, because a lease or a switch depends on it."""
+    critical: bool = False
+    """The default class of the call is `critical`."""
+    needs: tuple[int, str] | None = None
+    """A feature level, and the part of the request that a node may ignore below it."""
 
+
+# The fields of a method that travels as a `ServiceCall`, and the feature level from which nodes take that.
+SERVICE = ("service", "service")
+SERVICE_LEVEL = 6
 
 _V1, _ORDERS = "/trivet.v1.", "/trivet.orders.v1.Orders/"
 _QUEUE, _LEASES = "/trivet.queue.v1.Queue/", "/trivet.queue.v1.Leases/"
@@ -68,20 +76,20 @@ LIST_VIEWS = Method(_V1 + "View/List", admin.ListViewsResponse, attempt=10.0)
 DESCRIBE_VIEW = Method(_V1 + "View/Describe", admin.ViewInfo, attempt=10.0)
 
 SET_UP_ORDERS = Method(_ORDERS + "SetUp", orders.SetUpResponse, "repeatable", attempt=DEFINE_TIMEOUT)
-CREATE_ORDER = Method(_ORDERS + "CreateOrder", orders.CreateOrderResponse, "repeatable")
-CHECKOUT = Method(_ORDERS + "Checkout", orders.CheckoutResponse, "repeatable")
-TRANSITION = Method(_ORDERS + "Transition", orders.TransitionResponse, "repeatable")
-UPDATE_ORDER = Method(_ORDERS + "UpdateOrder", orders.UpdateOrderResponse, "repeatable")
+CREATE_ORDER = Method(_ORDERS + "CreateOrder", orders.CreateOrderResponse, "repeatable", SERVICE, critical=True)
+CHECKOUT = Method(_ORDERS + "Checkout", orders.CheckoutResponse, "repeatable", SERVICE, critical=True)
+TRANSITION = Method(_ORDERS + "Transition", orders.TransitionResponse, "repeatable", SERVICE, critical=True)
+UPDATE_ORDER = Method(_ORDERS + "UpdateOrder", orders.UpdateOrderResponse, "repeatable", SERVICE, critical=True)
 GET_STEPS = Method(_ORDERS + "GetSteps", orders.StepsResponse)
 SET_STEPS = Method(_ORDERS + "SetSteps", orders.StepsResponse, "repeatable")
-GET_ORDER = Method(_ORDERS + "GetOrder", orders.GetOrderResponse)
-LIST_USER_ORDERS = Method(_ORDERS + "ListUserOrders", orders.ListUserOrdersResponse)
+GET_ORDER = Method(_ORDERS + "GetOrder", orders.GetOrderResponse, pipelined=SERVICE)
+LIST_USER_ORDERS = Method(_ORDERS + "ListUserOrders", orders.ListUserOrdersResponse, pipelined=SERVICE)
 LIST_ORDERS = Method(_ORDERS + "ListOrders", orders.ListOrdersResponse, attempt=_SCANNING)
 COUNT_ORDERS = Method(_ORDERS + "CountOrders", orders.CountOrdersResponse, attempt=_SCANNING)
 EXPORT_ORDERS = Method(_ORDERS + "ExportOrders", orders.ExportOrdersResponse, attempt=_SCANNING)
 ERASE_USER = Method(_ORDERS + "EraseUser", orders.EraseUserResponse, "repeatable", attempt=_SCANNING)
 PLAN_ERASURE = Method(_ORDERS + "EraseUser", orders.EraseUserResponse, attempt=_SCANNING)
-USER_STATS = Method(_ORDERS + "UserStats", orders.UserStatsResponse)
+USER_STATS = Method(_ORDERS + "UserStats", orders.UserStatsResponse, pipelined=SERVICE)
 GET_PRODUCT = Method(_ORDERS + "GetProduct", orders.GetProductResponse)
 
 PUT_JOB = Method(_QUEUE + "Put", queue.PutResponse, "repeatable")

@@ -6,7 +6,7 @@ from datetime import datetime
 from typing import NamedTuple
 
 from trivet._core import decode, documents, inputs, slots
-from trivet._core.inputs import OMITTED, Money, Omitted, Seconds
+from trivet._core.inputs import OMITTED, Money, Omitted, Seconds, Where
 from trivet._proto import orders
 from trivet.results import Item, OrderStatus, StepRule
 
@@ -84,11 +84,27 @@ def step_rule(name: str, rule: StepRule) -> orders.StepRule:
     )
 
 
+def is_live_only(with_archived: bool | Omitted, live_only: bool) -> bool:
+    """Whether a count, an export or a user's totals leave the archived orders out."""
+    inputs.flag("live_only", live_only)
+    if with_archived is OMITTED:
+        return live_only
+    if inputs.flag("with_archived", with_archived) and live_only:
+        raise ValueError("give only one of with_archived and live_only")
+    return not with_archived
+
+
 def selection(
-    statuses: Statuses, since: datetime | None, until: datetime | None, user: str | Omitted, with_archived: bool = False
+    statuses: Statuses,
+    since: datetime | None,
+    until: datetime | None,
+    user: str | Omitted,
+    step: str | Omitted,
+    tests: Where,
+    with_archived: bool,
 ) -> orders.OrderSelection:
-    """The orders of a list, count or export."""
-    for name, given in (("status", statuses), ("user", user)):
+    """The orders of a list, count or export. It always says whether it includes the archive."""
+    for name, given in (("status", statuses), ("user", user), ("step", step)):
         if given is None:
             raise TypeError(f"{name} is None: omit the argument to select the orders of every {name}")
 
@@ -98,7 +114,10 @@ def selection(
         since_ms=None if since is None else inputs.moment("since", since),
         until_ms=None if until is None else inputs.moment("until", until),
         user_id=None if user is OMITTED else inputs.text("the user", user),
+        step=None if step is OMITTED else inputs.text("step", step),
+        filter=inputs.field_tests(tests, "filter"),
         with_archived=inputs.flag("with_archived", with_archived),
+        live_only=not with_archived,
     )
 
 

@@ -1,10 +1,12 @@
 """The calls that work on many orders: lists, counts, exports and erasures."""
 
+from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
 from trivet._core import decode, failures, inputs, methods, order_inputs
-from trivet._core.inputs import OMITTED, Omitted
+from trivet._core.inputs import OMITTED, Omitted, Where
+from trivet._core.methods import Method, R
 from trivet._core.order_inputs import Statuses
 from trivet._proto import orders
 from trivet.aio._pages import Pages
@@ -13,6 +15,8 @@ from trivet.results import Erasure, Order, OrderPage
 
 # Maximum number of orders in a page of a list.
 PAGE_MAX = 500
+# The feature level from which all nodes know the step and the filter of a selection.
+FILTER_LEVEL = 6
 
 
 class AllOrders(Reader):
@@ -25,18 +29,23 @@ class AllOrders(Reader):
         since: datetime | None = None,
         until: datetime | None = None,
         user: str | Omitted = OMITTED,
+        step: str | Omitted = OMITTED,
+        filter: Where = (),
+        with_archived: bool = False,
         oldest_first: bool = False,
         limit: int = 50,
         token: str | None = None,
     ) -> OrderPage:
-        """Returns a page of at most `limit` live orders, newest first and with their traces. `limit` is at most 500.
+        """Returns a page of at most `limit` orders, newest first and with their traces. `limit` is at most 500.
 
-        `status` is one status or several. The orders were created at or after `since`, and before `until`. `token` is
-        the `next` or `previous` of a page with the same selection and order. Without `user` and without the index of
-        `set_up`, each page scans the table.
+        `status` is one status or several. The orders were created at or after `since`, and before `until`. `step` is
+        a named step. `filter` tests the stored documents, as in `Table.scan`. `with_archived` adds archived orders.
+
+        `token` is the `next` or `previous` of a page with the same selection and order. Without `user` and without the
+        index of `set_up`, each page scans the table.
         """
         answer = await self._list(
-            order_inputs.selection(status, since, until, user),
+            order_inputs.selection(status, since, until, user, step, filter, with_archived),
             inputs.flag("oldest_first", oldest_first),
             b"" if token is None else inputs.cursor_bytes(token, "the token"),
             inputs.integer("limit", limit, 1, PAGE_MAX),
@@ -52,12 +61,15 @@ class AllOrders(Reader):
         since: datetime | None = None,
         until: datetime | None = None,
         user: str | Omitted = OMITTED,
+        step: str | Omitted = OMITTED,
+        filter: Where = (),
+        with_archived: bool = False,
         oldest_first: bool = False,
         limit: int | None = None,
         cursor: str | None = None,
     ) -> Pages[Order]:
         """Lists the orders of `page`, and fetches further pages while you iterate. `limit` bounds the whole list."""
-        selection = order_inputs.selection(status, since, until, user)
+        selection = order_inputs.selection(status, since, until, user, step, filter, with_archived)
         inputs.flag("oldest_first", oldest_first)
 
         async def fetch(cursor: bytes, limit: int) -> tuple[list[Order], bytes | None]:
@@ -73,14 +85,19 @@ class AllOrders(Reader):
         since: datetime | None = None,
         until: datetime | None = None,
         user: str | Omitted = OMITTED,
-        with_archived: bool = False,
+        step: str | Omitted = OMITTED,
+        filter: Where = (),
+        live_only: bool = False,
+        with_archived: bool | Omitted = OMITTED,
     ) -> int:
         """Counts the orders that `export` would list. Each part of a long count has the whole timeout."""
-        request = orders.CountOrdersRequest(selection=order_inputs.selection(status, since, until, user, with_archived))
+        live_only = order_inputs.is_live_only(with_archived, live_only)
+        selection = order_inputs.selection(status, since, until, user, step, filter, not live_only)
+        method, request = _selecting(methods.COUNT_ORDERS, selection), orders.CountOrdersRequest(selection=selection)
         self._check_reads_newest("count")
 
         while True:
-            answer = await self._cores.current().call(methods.COUNT_ORDERS, request, self._origin)
+            answer = await self._cores.current().call(method, request, self._origin)
             if not answer.page_token:
                 return answer.count
             request.page_token = answer.page_token
@@ -92,19 +109,25 @@ class AllOrders(Reader):
         since: datetime | None = None,
         until: datetime | None = None,
         user: str | Omitted = OMITTED,
-        with_archived: bool = False,
+        step: str | Omitted = OMITTED,
+        filter: Where = (),
+        live_only: bool = False,
+        with_archived: bool | Omitted = OMITTED,
         cursor: str | None = None,
     ) -> Pages[Order]:
         """Lists the selected orders as they were at one moment, unsorted and with their traces.
 
-        The arguments select as in `page`. The export must end within the history window of the tables.
+        The arguments select as in `page`, but archived orders are included. `live_only` leaves them out, and so does
+        `with_archived=False`. The export must end within the history window of the tables.
         """
-        selection = order_inputs.selection(status, since, until, user, with_archived)
+        live_only = order_inputs.is_live_only(with_archived, live_only)
+        selection = order_inputs.selection(status, since, until, user, step, filter, not live_only)
+        method = _selecting(methods.EXPORT_ORDERS, selection)
         self._check_reads_newest("export")
 
         async def fetch(cursor: bytes, _limit: int) -> tuple[list[Order], bytes | None]:
             request = orders.ExportOrdersRequest(selection=selection, page_token=cursor)
-            answer = await self._cores.current().call(methods.EXPORT_ORDERS, request, self._origin)
+            answer = await self._cores.current().call(method, request, self._origin)
             return _orders_of(answer), answer.page_token or None
 
         return Pages(fetch, None, cursor)
@@ -136,12 +159,17 @@ class AllOrders(Reader):
         build = partial(
             orders.ListOrdersRequest, selection=selection, oldest_first=oldest_first, page_token=token, page_size=limit
         )
-        return await self._read(self._cores.current(), methods.LIST_ORDERS, build, self._level)
+        return await self._read(self._cores.current(), _selecting(methods.LIST_ORDERS, selection), build, self._level)
 
     def _check_reads_newest(self, call: str) -> None:
         """The requests of counts and exports have no read level. The newest state satisfies all but these two."""
         if self._level.as_of is not None or self._source_age is not None:
             raise ValueError(f"{call} reads the newest state: use a handle without as_of and max_source_age")
+
+
+def _selecting(method: Method[R], selection: orders.OrderSelection) -> Method[R]:
+    """A node that ignored the step or the filter would return too many orders."""
+    return replace(method, needs=(FILTER_LEVEL, "step and filter")) if selection.step or selection.filter else method
 
 
 def _orders_of(page: orders.ListOrdersResponse | orders.ExportOrdersResponse) -> list[Order]:

@@ -158,7 +158,8 @@ class Core:
                 raise attempts.give_up(error)
 
     def _new_window(self, method: Method[R]) -> Window:
-        return self._windows.setdefault(method.path, Window(ROW_CALLS_MAX if method.pipelined else SERVICE_CALLS_MAX))
+        is_on_rows = method.pipelined not in (None, methods.SERVICE)
+        return self._windows.setdefault(method.path, Window(ROW_CALLS_MAX if is_on_rows else SERVICE_CALLS_MAX))
 
     async def write(
         self,

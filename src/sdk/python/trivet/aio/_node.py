@@ -19,7 +19,8 @@ from trivet._core.methods import Method, R
 from trivet._core.options import Origin, Settings
 from trivet._io.aio import runtime
 from trivet._io.aio.link import Link, Stream
-from trivet.errors import Error
+from trivet._proto import admin
+from trivet.errors import Error, Invalid
 
 # Shortest pause after a new connection that has found no ready node, and after one that has.
 SEARCH_EVERY, STAY_MIN = 1.0, 5.0
@@ -29,6 +30,8 @@ DELAY_REASONS = ("DEADLINE_EXCEEDED", "RESULT_UNDETERMINED", "TOO_STALE")
 # Shortest time between two health checks for quiet streams.
 CHECK_EVERY = 5.0
 HEALTH_TIMEOUT = 3.0
+# Shortest time between two questions whether the feature level has risen.
+LEVEL_EVERY = 30.0
 # How often a replaced connection is examined for calls in progress.
 DRAIN_EVERY = 0.1
 # `HealthCheckResponse.SERVING`.
@@ -56,21 +59,30 @@ class Node:
         """The calls and streams in progress, with their connections."""
         self._leavers: set[Callable[[], object]] = set()
         self._searching = threading.Lock()
-        self._next_search = self._next_check = 0.0
+        self._next_search = self._next_check = self._next_level = 0.0
         self._delays = 0
 
     async def call(self, method: Method[R], request: Message, timeout: float, origin: Origin, seen: int = 0) -> R:
         """Makes one attempt. Raises `Error` or `NoAnswer`."""
         use = object()
         link = self._uses[use] = self.link
+        if method.pipelined is methods.SERVICE and link.level < methods.SERVICE_LEVEL:
+            self._renew_level()
+
         try:
-            return await link.call(method, request, timeout, origin, seen)
+            if method.needs:
+                timeout = await _require_level(link, *method.needs, timeout, origin)
+            response = await link.call(method, request, timeout, origin, seen)
         except (Error, NoAnswer) as failure:
             if link is self.link:
                 self.note(failure)
             raise
         finally:
             del self._uses[use]
+
+        if isinstance(response, admin.TopologyResponse):
+            link.level = response.level
+        return response
 
     @contextlib.contextmanager
     def stream(
@@ -120,6 +132,17 @@ class Node:
         for link in self._links.copy():
             link.close()
 
+    def _renew_level(self) -> None:
+        now = monotonic()
+        if now >= self._next_level:
+            self._next_level = now + LEVEL_EVERY
+            self._tasks.spawn(self._ask_level)
+
+    async def _ask_level(self) -> None:
+        # Unary calls work at every level, so a failure costs only speed.
+        with contextlib.suppress(Error, NoAnswer, RuntimeError):
+            await self.call(methods.TOPOLOGY, admin.TopologyRequest(), HEALTH_TIMEOUT, Origin(HEALTH_TIMEOUT))
+
     def _claim_search(self) -> bool:
         is_due = monotonic() >= self._next_search and not self.link.is_closed()
         return is_due and self._searching.acquire(blocking=False)
@@ -158,6 +181,19 @@ class Node:
     def _end_streams(self) -> None:
         for leave in self._leavers.copy():
             leave()
+
+
+async def _require_level(link: Link, level: int, feature: str, timeout: float, origin: Origin) -> float:
+    """Raises `Invalid` if the cluster is below a feature level. Returns the rest of the timeout."""
+    until = monotonic() + timeout
+    if link.level < level:
+        link.level = (await link.call(methods.TOPOLOGY, admin.TopologyRequest(), timeout, origin)).level
+    if link.level < level:
+        raise Invalid(
+            f"{feature} need feature level {level}, but the cluster is at feature level {link.level}: "
+            "run `trivet cluster upgrade` first"
+        )
+    return until - monotonic()
 
 
 async def _is_ready(link: Link) -> bool | None:

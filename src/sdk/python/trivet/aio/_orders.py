@@ -26,19 +26,23 @@ class Orders(AllOrders):
         checkout: bool = False,
         archived_stats: bool = False,
         index: bool = False,
+        products: bool = False,
         shards: int | None = None,
         dry_run: bool = False,
     ) -> dict[str, str]:
         """Creates the missing tables and views of orders, as `trivet order setup` does. It may take 30 seconds.
 
-        `checkout` adds the tables of checkouts, and `archived_stats` the view for `stats(with_archived=True)`. `index`
-        adds two views, with which lists and counts of all orders need no scan. Each table starts with `shards` shards.
+        `checkout` adds the tables of checkouts, and `products` the tables and the view for `product`. `index` adds two
+        views, with which lists and counts of all orders need no scan. `archived_stats` adds the views of the archive,
+        as an upgraded cluster does in any case. Each table starts with `shards` shards.
+
         Returns the state of each table and view by name: `created`, `present`, or with `dry_run` `missing`.
         """
         request = orders.SetUpRequest(
             checkout=inputs.flag("checkout", checkout),
             archived_stats=inputs.flag("archived_stats", archived_stats),
             index=inputs.flag("index", index),
+            products=inputs.flag("products", products),
             shards=0 if shards is None else inputs.integer("shards", shards, 1, inputs.UINT32_MAX),
             dry_run=inputs.flag("dry_run", dry_run),
         )
@@ -132,7 +136,7 @@ class Orders(AllOrders):
         if answer.HasField("order"):
             return _placed(answer)
 
-        # Below feature level 6, a refusal is a response.
+        # On the pipelined stream and below feature level 6, a refusal is a response.
         if answer.HasField("shortage"):
             raise failures.out_of_stock(answer.shortage.product_id, answer.shortage.wanted, answer.shortage.available)
         if answer.HasField("low_balance"):
@@ -267,15 +271,23 @@ class Orders(AllOrders):
 
         return Pages(fetch, limit, cursor)
 
-    async def stats(self, user: str, *, with_archived: bool = False) -> UserStats:
-        """Returns the number and the total amount of a user's orders."""
-        build = partial(orders.UserStatsRequest, user_id=inputs.text("the user", user), with_archived=with_archived)
+    async def stats(self, user: str, *, live_only: bool = False, with_archived: bool | Omitted = OMITTED) -> UserStats:
+        """Returns the number and the total amount of a user's orders, including the archived ones.
+
+        `live_only` leaves them out, and so does `with_archived=False`.
+        """
+        build = partial(
+            orders.UserStatsRequest,
+            user_id=inputs.text("the user", user),
+            live_only=order_inputs.is_live_only(with_archived, live_only),
+            with_archived=with_archived is True,
+        )
         core = self._cores.current()
-        place = core.map.locate_partition("orders_by_user" if with_archived else "user_stats", user)
+        place = core.map.locate_partition("user_stats", user)
         return decode.user_stats(await self._read(core, methods.USER_STATS, build, self._level, place))
 
     async def product(self, product_id: str) -> Product | None:
-        """Reads a product from the view `products`. `None` if there is none."""
+        """Reads a product from the view that `set_up(products=True)` creates. `None` if there is none."""
         build = partial(orders.GetProductRequest, product_id=inputs.text("the id of the product", product_id))
         core = self._cores.current()
         place = core.map.locate_partition("products", product_id)

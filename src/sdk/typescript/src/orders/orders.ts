@@ -43,10 +43,12 @@ import {
 import {
   all,
   type AllOrdersOptions,
+  type ArchiveOptions,
   count,
   type CountOrdersOptions,
   exported,
   type ExportOrdersOptions,
+  isLiveOnly,
   type OrderPage,
   type OrderPageOptions,
   page,
@@ -64,7 +66,7 @@ export interface Checkout<Money = string> extends NewOrder<Money> {
   items: NonNullable<NewOrder<Money>["items"]>;
   /** The amount to take from the user's balance, such as `"12.50"`. */
   debit?: Money | undefined;
-  /** After this time, an unpaid order expires: see `trivet order expire`. The default is 30 minutes. */
+  /** After this time, the nodes cancel the order if it is unpaid. The default is 30 minutes. */
   payWithinMs?: number | undefined;
   /** At most 8 jobs, each for another queue. Their key is the id of the order. */
   jobs?: readonly { queue: string; body: unknown; delayMs?: number | undefined }[] | undefined;
@@ -224,7 +226,7 @@ export class Orders {
     });
     if (response.order) forget();
 
-    // Below feature level 6, a refusal is a response.
+    // On the pipelined stream and below feature level 6, a refusal is a response.
     if (response.shortage)
       throw new OutOfStock(response.shortage.productId, response.shortage.wanted, response.shortage.available);
     if (response.lowBalance !== undefined) throw new LowBalance(response.lowBalance);
@@ -298,8 +300,8 @@ export class Orders {
   }
 
   /**
-   * Returns a page of the selected live orders, newest first, with tokens for both directions. Without the index of
-   * `setUp`, each page of the orders of all users scans the table.
+   * Returns a page of the selected orders, newest first, with tokens for both directions. It has archived orders only
+   * with `withArchived`. Without the index of `setUp`, each page of the orders of all users scans the table.
    */
   async page(options?: OrderPageOptions): Promise<OrderPage> {
     return page(this.store.core, this.scope, options);
@@ -310,14 +312,17 @@ export class Orders {
     return all(this.store.core, this.scope, options);
   }
 
-  /** Counts the selected orders. A long count takes several calls, each with a default timeout of 30 seconds. */
+  /**
+   * Counts the selected orders, including the archived ones. A long count takes several calls, each with a default
+   * timeout of 30 seconds.
+   */
   async count(options?: CountOrdersOptions): Promise<number> {
     return count(this.store.core, this.scope, options);
   }
 
   /**
-   * Lists the selected orders as they were at one moment, unsorted. The iteration must end while the tables keep the
-   * history of that moment. Each page has a default timeout of 30 seconds.
+   * Lists the selected orders as they were at one moment, unsorted and including the archived ones. The iteration must
+   * end while the tables keep the history of that moment. Each page has a default timeout of 30 seconds.
    */
   export(options?: ExportOrdersOptions): Pages<Order> {
     return exported(this.store.core, this.scope, options);
@@ -357,16 +362,16 @@ export class Orders {
     });
   }
 
-  /** Returns the number and the total amount of a user's orders. */
-  async stats(userId: string, options?: LevelOptions & { withArchived?: boolean | undefined }): Promise<UserStats> {
-    const scope = narrow(this.scope, options, [...LEVEL, "withArchived"]);
-    const withArchived = check.optional(check.flag, "withArchived", options?.withArchived);
+  /** Returns the number and the total amount of a user's orders, including the archived ones. */
+  async stats(userId: string, options?: LevelOptions & ArchiveOptions): Promise<UserStats> {
+    const scope = narrow(this.scope, options, [...LEVEL, "liveOnly", "withArchived"]);
     const request = {
       userId: check.name("the id of a user", userId),
       level: bounded(scope, scope.level),
-      withArchived,
+      liveOnly: isLiveOnly(options),
+      withArchived: options?.withArchived,
     };
-    const place = { table: withArchived ? "orders_by_user" : "user_stats", slot: slotOfPartition(userId) };
+    const place = { table: "user_stats", slot: slotOfPartition(userId) };
     const stats = await this.call(scope, OrdersService.UserStats, request, { effect: "read", place });
 
     const { orders, spent, credited, net, firstMs, lastMs } = stats;
@@ -374,7 +379,7 @@ export class Orders {
     return { orders, spent, credited, net, firstMs, lastMs, currency: stats.currency || undefined, currencies };
   }
 
-  /** Reads a product from the view `products`. Returns `null` if there is none. */
+  /** Reads a product from the view that `setUp` creates with `products`. Returns `null` if there is none. */
   async product(productId: string, options?: LevelOptions): Promise<Product | null> {
     const scope = narrow(this.scope, options, LEVEL);
     const request = { productId: check.name("the id of a product", productId), level: bounded(scope, scope.level) };

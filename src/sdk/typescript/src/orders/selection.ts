@@ -10,16 +10,20 @@ import {
 } from "../generated/messages.js";
 import { CALL, type CallOptions, LEVEL, type LevelOptions, narrow, type Scope, TIMEOUT_MS } from "../options.js";
 import { cursorBytes, PAGE, type PageOptions, Pages, pageSize } from "../pages.js";
+import { filterOf } from "../rows/scan.js";
 import { bounded } from "../rows/source-age.js";
+import type { FieldTest } from "../rows/writes.js";
 import type { Core } from "../transport/core.js";
 import { call, type OrderPlan, withLongTimeout } from "./calls.js";
 import { type Order, orderOf, type OrderStatus, statusNumber } from "./order.js";
 
 /** Maximum number of orders that a node returns in one page. */
 const PAGE_MAX = 500;
-const SELECTION = ["status", "sinceMs", "untilMs"];
+/** The feature level from which all nodes know the step and the filter of a selection. */
+const FILTER_LEVEL = 6;
+const SELECTION = ["status", "sinceMs", "untilMs", "step", "filter", "withArchived"];
 
-/** Selects orders. Without any of these options, it selects all live orders. */
+/** Selects orders. Without any of these options, it selects all of them. */
 export interface OrderSelection {
   /** Only orders in this status, or in one of these. */
   status?: OrderStatus | readonly OrderStatus[] | undefined;
@@ -29,12 +33,26 @@ export interface OrderSelection {
   untilMs?: number | undefined;
   /** Only the orders of this user. `undefined` is refused. To name the end user of the call, use `Client.with`. */
   user?: string;
+  /** Only orders that are at this named step. `undefined` is refused. */
+  step?: string;
+  /** Only orders whose stored document passes all these tests, as in `Table.scan`. */
+  filter?: readonly FieldTest[] | undefined;
+}
+
+/** Options of the calls that include archived orders by default. */
+export interface ArchiveOptions {
+  /** Leaves archived orders out. */
+  liveOnly?: boolean | undefined;
+  /** `false` has the effect of `liveOnly`. */
+  withArchived?: boolean | undefined;
 }
 
 /** Options of `Orders.page`. */
 export interface OrderPageOptions extends OrderSelection, Omit<LevelOptions, "user"> {
   /** Begins with the oldest order instead of the newest. */
   oldestFirst?: boolean | undefined;
+  /** Also selects archived orders. */
+  withArchived?: boolean | undefined;
   /** The maximum number of orders, up to 500. The default is 50. */
   limit?: number | undefined;
   /** The `next` or `previous` of a page with the same selection and the same `oldestFirst`. */
@@ -45,13 +63,12 @@ export interface OrderPageOptions extends OrderSelection, Omit<LevelOptions, "us
 export interface AllOrdersOptions extends OrderSelection, PageOptions, Omit<LevelOptions, "user"> {
   /** Begins with the oldest order instead of the newest. */
   oldestFirst?: boolean | undefined;
-}
-
-/** Options of `Orders.count`. */
-export interface CountOrdersOptions extends OrderSelection, Omit<CallOptions, "user"> {
   /** Also selects archived orders. */
   withArchived?: boolean | undefined;
 }
+
+/** Options of `Orders.count`. */
+export interface CountOrdersOptions extends OrderSelection, ArchiveOptions, Omit<CallOptions, "user"> {}
 
 /** Options of `Orders.export`. */
 export interface ExportOrdersOptions extends CountOrdersOptions {
@@ -92,8 +109,8 @@ export function all(core: Core, outer: Scope, options: AllOrdersOptions = {}): P
 /** @internal */
 export async function count(core: Core, outer: Scope, options: CountOrdersOptions = {}): Promise<number> {
   const scope = bulkScope(outer, options, []);
-  const selection = selectionOf(options);
-  const plan = readPlan(scope);
+  const selection = selectionOf(options, !isLiveOnly(options));
+  const plan = readPlan(scope, selection);
 
   for (let pageToken: Buffer | undefined; ;) {
     const part = await call(core, scope, OrdersService.CountOrders, { selection, pageToken }, plan);
@@ -105,8 +122,8 @@ export async function count(core: Core, outer: Scope, options: CountOrdersOption
 /** @internal */
 export function exported(core: Core, outer: Scope, options: ExportOrdersOptions = {}): Pages<Order> {
   const scope = bulkScope(outer, options, ["cursor"]);
-  const selection = selectionOf(options);
-  const plan = readPlan(scope);
+  const selection = selectionOf(options, !isLiveOnly(options));
+  const plan = readPlan(scope, selection);
 
   return new Pages(options, async (pageToken) => {
     const response = await call(core, scope, OrdersService.ExportOrders, { selection, pageToken }, plan);
@@ -123,11 +140,11 @@ function listOf(
 ): (token: Buffer | undefined, size: number | undefined) => Promise<ListOrdersResponse> {
   const scope = scopeOf(outer, options, [...LEVEL, "oldestFirst", ...known]);
   const request = {
-    selection: selectionOf(options),
+    selection: selectionOf(options, check.optional(check.flag, "withArchived", options.withArchived) ?? false),
     oldestFirst: check.optional(check.flag, "oldestFirst", options.oldestFirst),
     level: bounded(scope, scope.level),
   };
-  const plan = readPlan(scope);
+  const plan = readPlan(scope, request.selection);
   return (pageToken, pageSize) =>
     call(core, scope, OrdersService.ListOrders, { ...request, pageToken, pageSize }, plan);
 }
@@ -138,23 +155,42 @@ function scopeOf(outer: Scope, options: LevelOptions, known: readonly string[]):
 }
 
 function bulkScope(outer: Scope, options: CountOrdersOptions, known: readonly string[]): Scope {
-  const scope = scopeOf(withLongTimeout(outer), options, [...CALL, "withArchived", ...known]);
+  const scope = scopeOf(withLongTimeout(outer), options, [...CALL, "liveOnly", ...known]);
   return { ...scope, class: scope.class ?? "bulk" };
 }
 
-/** A node may scan for long. Half of the time remains for another node. */
-function readPlan(scope: Scope): OrderPlan {
-  return { effect: "read", attemptMs: (scope.timeoutMs ?? TIMEOUT_MS) / 2 };
+function readPlan(scope: Scope, { step, filter = [] }: OrderSelectionInit): OrderPlan {
+  return {
+    effect: "read",
+    // A node may scan for long. Half of the time remains for another node.
+    attemptMs: (scope.timeoutMs ?? TIMEOUT_MS) / 2,
+    // A node that ignored the step or the filter would return too many orders.
+    needs: step !== undefined || filter.length > 0 ? { level: FILTER_LEVEL, feature: "step and filter" } : undefined,
+  };
 }
 
-/** A user that is `undefined` is refused, because it would select the orders of all users. */
-function selectionOf(options: CountOrdersOptions): OrderSelectionInit {
+/**
+ * Whether a count, an export or a user's totals leave the archived orders out.
+ * @internal
+ */
+export function isLiveOnly(options: ArchiveOptions = {}): boolean {
+  const liveOnly = check.optional(check.flag, "liveOnly", options.liveOnly) ?? false;
+  const withArchived = check.optional(check.flag, "withArchived", options.withArchived);
+  if (liveOnly && withArchived) throw new TypeError("give only one of withArchived and liveOnly");
+  return liveOnly || withArchived === false;
+}
+
+/** A user or step that is `undefined` is refused, because it would select the orders of all users or steps. */
+function selectionOf(options: OrderSelection, withArchived: boolean): OrderSelectionInit {
   return {
     statuses: [options.status === undefined ? [] : options.status].flat().map(statusNumber),
     sinceMs: check.optional(check.ms, "sinceMs", options.sinceMs, 0),
     untilMs: check.optional(check.ms, "untilMs", options.untilMs, 0),
     userId: "user" in options ? check.name("user", options.user) : undefined,
-    withArchived: check.optional(check.flag, "withArchived", options.withArchived),
+    step: "step" in options ? check.name("step", options.step) : undefined,
+    filter: filterOf(options),
+    withArchived,
+    liveOnly: !withArchived,
   };
 }
 

@@ -10,10 +10,12 @@ import { withLongTimeout } from "./calls.js";
 export interface SetUpOptions extends CallOptions {
   /** Also creates the tables and the queue of checkouts. */
   checkout?: boolean | undefined;
-  /** Also creates the view that `stats` needs for `withArchived`. */
+  /** Also creates the views of the archive. An upgraded cluster does that in any case. */
   archivedStats?: boolean | undefined;
   /** Also creates the two views with which `page`, `all` and `count` need no scan. */
   index?: boolean | undefined;
+  /** Also creates the tables and the view for `product`. */
+  products?: boolean | undefined;
   /** The number of shards that each new table starts with. */
   shards?: number | undefined;
   /** Returns what is missing, and creates nothing. */
@@ -25,12 +27,13 @@ export type SetUpStates = Record<string, "created" | "present" | "missing">;
 
 /** @internal */
 export async function setUp(core: Core, outer: Scope, options: SetUpOptions = {}): Promise<SetUpStates> {
-  const known = [...CALL, "checkout", "archivedStats", "index", "shards", "dryRun"];
+  const known = [...CALL, "checkout", "archivedStats", "index", "products", "shards", "dryRun"];
   const scope = narrow(withLongTimeout(outer), options, known);
   const request = {
     checkout: check.optional(check.flag, "checkout", options.checkout),
     archivedStats: check.optional(check.flag, "archivedStats", options.archivedStats),
     index: check.optional(check.flag, "index", options.index),
+    products: check.optional(check.flag, "products", options.products),
     shards: check.optional(check.count, "shards", options.shards),
     dryRun: check.optional(check.flag, "dryRun", options.dryRun),
   };

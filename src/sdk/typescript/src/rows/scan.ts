@@ -92,7 +92,8 @@ function classed(scope: Scope, rows: number): Scope {
   return scope.class === undefined && rows > SHORT_SCAN_ROWS ? { ...scope, class: "bulk" } : scope;
 }
 
-function filterOf(options: FilterOptions | undefined): FieldTestInit[] {
+/** @internal */
+export function filterOf(options: FilterOptions | undefined): FieldTestInit[] {
   return check.list("filter", options?.filter ?? []).map(filterTest);
 }
 

@@ -16,13 +16,12 @@ import {
 import type { Scope } from "../options.js";
 import { ignore, within } from "../time.js";
 import { type Core, deadlineOf, type Plan } from "../transport/core.js";
+import { PIPELINED_BYTES_MAX } from "../transport/pipeline.js";
 import { Ladder } from "./ladder.js";
 import { contract, expand, isPermanent } from "./permanent.js";
 import { type Freshness, Row, rowOrNull, type Stored } from "./row.js";
 import { RecentSpellings } from "./spelling.js";
 
-/** A larger write is a unary call. A node ends a stream, with all its calls, if one message is too long. */
-const PIPELINED_BYTES_MAX = 1 << 20;
 /** Longest time that a write waits until the new watches of its table have their start. */
 const WATCH_START_MS_MAX = 1000;
 /** Maximum number of names that are remembered as views. */

@@ -5,16 +5,17 @@ import { randomBytes } from "node:crypto";
 import type { Metadata } from "@grpc/grpc-js";
 
 import { crc32 } from "../crc32.js";
-import { failure, TrivetError } from "../errors.js";
+import { failure, required, TrivetError } from "../errors.js";
 import { type Answer, type CallInit, encodeCall, type Header, type RequestIdInit } from "../generated/messages.js";
 import { CLASSES, type Scope, TIMEOUT_MS } from "../options.js";
 import { KnownRules } from "../rules/known.js";
 import { abortable, jitter, linked, now, sleep, wallClock } from "../time.js";
-import { encode, type Method } from "../wire/codec.js";
+import { decode, encode, type Method } from "../wire/codec.js";
+import { unanswered } from "../wire/status.js";
 import type { Endpoint, Identity } from "./connection.js";
 import type { Link } from "./link.js";
 import { Nodes, type Route } from "./nodes.js";
-import { RANKS } from "./pipeline.js";
+import { type Pipelined, PIPELINED_BYTES_MAX, RANKS } from "./pipeline.js";
 import { ATTEMPT_MS, Attempts, Budget, type Effect, marginOf } from "./retry.js";
 import { WAITING_MAX, Window } from "./window.js";
 
@@ -28,6 +29,11 @@ const SAME_RANK_MS = 600_000;
 const RANK_STEP = 79;
 /** Maximum number of warnings that are remembered, so that they are not repeated. */
 const WARNED_MAX = 256;
+/** The feature level from which nodes take a `ServiceCall` on the pipelined stream. */
+const SERVICE_LEVEL = 6;
+
+/** Makes one attempt of a call, with a timeout of `ms`. */
+type Attempt<T> = (link: Link, ms: number, deadline: number) => Promise<T>;
 
 /** How a call is routed and repeated. */
 export interface Plan extends Route {
@@ -40,6 +46,8 @@ export interface Plan extends Route {
   readonly isPoll?: boolean | undefined;
   /** The first attempt waits for this. */
   readonly after?: Promise<unknown> | undefined;
+  /** For a unary call: a feature level, and the part of the request that a node may ignore below it. */
+  readonly needs?: { readonly level: number; readonly feature: string } | undefined;
 }
 
 /** The time at which a call that starts now ends. */
@@ -115,13 +123,7 @@ export class Core {
 
   /** Runs a call on the pipelined stream. Adds the caller's fields to `call`. */
   pipelined(scope: Scope, call: CallInit, plan: Plan): Promise<Answer> {
-    const [rank, writes] = [this.rankOf(scope), plan.effect !== "read"];
-    call.rank = rank;
-    call.user = scope.user;
-    call.traceparent = scope.traceparent;
-    call.seen = writes ? this.seen : undefined;
-    const marginMs = marginOf(scope.timeoutMs ?? TIMEOUT_MS);
-    const prepared = { body: encode(encodeCall, call), rank, writes, signal: scope.signal, marginMs };
+    const prepared = this.prepare(scope, call, plan);
     return this.run(scope, plan, undefined, (link, attemptMs, deadline) => link.send(prepared, attemptMs, deadline));
   }
 
@@ -147,11 +149,32 @@ export class Core {
     request: NoInfer<Request>,
     plan: Plan,
   ): Promise<Response> {
-    const [body, headers, writes] = [encode(method.encode, request), this.headers(scope), plan.effect !== "read"];
-    return this.run(scope, plan, plan.isPoll ? undefined : this.windowOf(method.path), (link, attemptMs, deadline) => {
-      const ms = Math.ceil(Math.min(attemptMs, deadline - now()));
-      if (ms <= 0) throw failure("DEADLINE_EXCEEDED", "the call ended before it could be sent: raise timeoutMs");
-      return link.unary(method, body, { writes, ms, signal: scope.signal, headers });
+    const attempt = this.unaryAttempt(scope, method, encode(method.encode, request), plan);
+    return this.run(scope, plan, plan.isPoll ? undefined : this.windowOf(method.path), attempt);
+  }
+
+  /** Runs a unary call on the pipelined stream, unless it is too large or the node may not take it there. */
+  service<Request, Response>(
+    scope: Scope,
+    method: Method<Request, Response>,
+    request: NoInfer<Request>,
+    plan: Plan,
+  ): Promise<Response> {
+    const body = encode(method.encode, request);
+    const unary = this.unaryAttempt(scope, method, body, plan);
+    let prepared: Pipelined | undefined;
+
+    return this.run(scope, plan, this.windowOf(method.path), async (link, attemptMs, deadline) => {
+      if (body.length > PIPELINED_BYTES_MAX || !link.hasLevel(SERVICE_LEVEL)) return unary(link, attemptMs, deadline);
+
+      prepared ??= this.prepare(scope, { service: { method: method.path, request: body } }, plan);
+      const { service } = await link.send(prepared, attemptMs, deadline);
+      try {
+        return decode(method.decode, required(service, "response"));
+      } catch (error) {
+        const why = `the response of ${link.endpoint.address} is malformed (${String(error)})`;
+        throw unanswered("NOT_READY", why, prepared.writes);
+      }
     });
   }
 
@@ -173,6 +196,33 @@ export class Core {
     );
   }
 
+  /** Adds the caller's fields to `call`, and encodes it. */
+  private prepare(scope: Scope, call: CallInit, plan: Plan): Pipelined {
+    const [rank, writes] = [this.rankOf(scope), plan.effect !== "read"];
+    call.rank = rank;
+    call.user = scope.user;
+    call.traceparent = scope.traceparent;
+    call.seen = writes ? this.seen : undefined;
+    const marginMs = marginOf(scope.timeoutMs ?? TIMEOUT_MS);
+    return { body: encode(encodeCall, call), rank, writes, signal: scope.signal, marginMs };
+  }
+
+  private unaryAttempt<Response>(
+    scope: Scope,
+    method: Method<never, Response>,
+    body: Buffer,
+    { effect, needs }: Plan,
+  ): Attempt<Response> {
+    const [headers, writes] = [this.headers(scope), effect !== "read"];
+    return async (link, attemptMs, deadline) => {
+      if (needs) await link.requireLevel(needs.level, needs.feature, Math.min(attemptMs, deadline - now()));
+
+      const ms = Math.ceil(Math.min(attemptMs, deadline - now()));
+      if (ms <= 0) throw failure("DEADLINE_EXCEEDED", "the call ended before it could be sent: raise timeoutMs");
+      return link.unary(method, body, { writes, ms, signal: scope.signal, headers });
+    };
+  }
+
   private windowOf(path: string): Window {
     const window = this.windows.get(path) ?? new Window();
     this.windows.set(path, window);
@@ -191,12 +241,7 @@ export class Core {
     return 1 + RANKS * CLASSES.indexOf(callClass) + lot;
   }
 
-  private async run<T>(
-    scope: Scope,
-    plan: Plan,
-    window: Window | undefined,
-    attempt: (link: Link, ms: number, deadline: number) => Promise<T>,
-  ): Promise<T> {
+  private async run<T>(scope: Scope, plan: Plan, window: Window | undefined, attempt: Attempt<T>): Promise<T> {
     const { signal } = scope;
     const start = now();
     const deadline = plan.deadline ?? start + (scope.timeoutMs ?? TIMEOUT_MS);

@@ -8,9 +8,9 @@
 import { type ClientDuplexStream, type ClientReadableStream, type Metadata, type StatusObject } from "@grpc/grpc-js";
 
 import { failure, type TrivetError } from "../errors.js";
-import { type Answer, type RuleSet } from "../generated/messages.js";
+import { type Answer, ClusterService, type RuleSet, type TopologyResponse } from "../generated/messages.js";
 import { abortable, Backoff, clearTimeout, ignore, linked, now, onAbort, setTimeout, TIMER_MS_MAX } from "../time.js";
-import { decode, encode, type Method } from "../wire/codec.js";
+import { decode, EMPTY, encode, type Method } from "../wire/codec.js";
 import { detailsOf, errorOfStatus, isUnready } from "../wire/status.js";
 import { asIs, Connection, type Endpoint, type Identity } from "./connection.js";
 import { explainHttpPort } from "./diagnose.js";
@@ -30,6 +30,9 @@ const SILENT_MS = 250;
 const SUSPECT_MS = 4000;
 /** A unary call that grpc-js has not ended this long after its deadline is cancelled. */
 const OVERDUE_MS = 100;
+const TOPOLOGY_TIMEOUT_MS = 5000;
+/** Shortest time between two questions whether the feature level has risen. */
+const LEVEL_EVERY_MS = 30_000;
 
 /** What a link reports to its owner. */
 export interface LinkEvents {
@@ -122,6 +125,33 @@ export class Link {
     for (const session of [this.up, ...this.draining]) session?.close("the client was closed");
     this.draining.clear();
     this.up = undefined;
+  }
+
+  /** Fetches the topology, and notes its feature level. */
+  async topology(ms = TOPOLOGY_TIMEOUT_MS): Promise<TopologyResponse> {
+    const session = this.current();
+    const call = { writes: false, ms, signal: undefined, headers: <T>(metadata: T): T => metadata };
+    session.askedAt = now();
+    const topology = await this.unary(ClusterService.Topology, EMPTY, call);
+    session.level = topology.level;
+    return topology;
+  }
+
+  /** Whether the cluster is known to have a feature level. If not, the link asks again in the background. */
+  hasLevel(level: number): boolean {
+    const session = this.current();
+    if (session.level < level && now() - session.askedAt >= LEVEL_EVERY_MS) this.topology().catch(ignore);
+    return session.level >= level;
+  }
+
+  /** Throws `Invalid` if the cluster is below a feature level. It waits at most `ms` for the topology. */
+  async requireLevel(needed: number, feature: string, ms: number): Promise<void> {
+    if (this.current().level >= needed) return;
+
+    const { level } = await this.topology(Math.ceil(ms));
+    if (level >= needed) return;
+    const cause = `${feature} need feature level ${needed}, but the cluster is at feature level ${level}`;
+    throw failure("INVALID_REQUEST", `${cause}: run \`trivet cluster upgrade\` first`);
   }
 
   /** Makes one attempt of a call on the pipelined stream. */

@@ -4,9 +4,8 @@
 // table's shard in the latest answer, which saves that hop. Order calls prefer the leader of their slot.
 
 import { failure, type TrivetError } from "../errors.js";
-import { ClusterService, type Header, type RuleSet } from "../generated/messages.js";
+import type { Header, RuleSet } from "../generated/messages.js";
 import { clearInterval, Notifier, now, setInterval } from "../time.js";
-import { EMPTY } from "../wire/codec.js";
 import { isRefusedAsInvalid } from "../wire/status.js";
 import type { Endpoint, Identity } from "./connection.js";
 import { Link } from "./link.js";
@@ -16,7 +15,6 @@ import { type Place, ROLE_LEADER, SlotMap } from "./slot-map.js";
 const RECONNECT_EVERY_MS = 500;
 /** Interval at which a call looks at the links while none is up. */
 const LOOK_EVERY_MS = 50;
-const TOPOLOGY_TIMEOUT_MS = 5000;
 /** Maximum number of tables whose leader is remembered. */
 const LEADERS_MAX = 4096;
 /** Shortest time between two fetches of an outdated map of slots. */
@@ -161,13 +159,7 @@ export class Nodes {
 
   /** Fetches the map of slots and the id of a link's node. A proxy has no id, and calls are forwarded. */
   private async identify(link: Link): Promise<void> {
-    const call = {
-      writes: false,
-      ms: TOPOLOGY_TIMEOUT_MS,
-      signal: undefined,
-      headers: <T>(metadata: T): T => metadata,
-    };
-    const topology = await link.unary(ClusterService.Topology, EMPTY, call).catch(() => undefined);
+    const topology = await link.topology().catch(() => undefined);
     if (topology) this.slots.learn(topology);
     const node = topology?.nodes.find(({ address }) => link.hasAddress(address));
     if (node) this.linksById.set(node.id, link);

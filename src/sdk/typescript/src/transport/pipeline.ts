@@ -21,6 +21,8 @@ const SWEEP_MS = 20;
 const DEADLINE_MS_MAX = 60_000;
 /** Number of ranks in a class. */
 export const RANKS = 128;
+/** A larger request is a unary call. A node ends a stream, with all its calls, if one message is too long. */
+export const PIPELINED_BYTES_MAX = 1 << 20;
 /** The tag of `PipelineRequest.calls`. */
 const CALLS_TAG = 10;
 

@@ -33,6 +33,10 @@ export class Session {
   uses = 0;
   /** Whether the pipelined stream has ended. */
   hasEnded = false;
+  /** The feature level that the node has reported, or 0. Another connection may reach another cluster. */
+  level = 0;
+  /** The time of the latest request for the topology, which has the level. */
+  askedAt = -Infinity;
   private drainer: NodeJS.Timeout | undefined;
 
   constructor(

@@ -1,4 +1,4 @@
-// Limits the unary calls of one method that are in progress. The others wait here, where they cost the nodes nothing.
+// Limits the calls of one unary method that are in progress. The others wait here, where they cost the nodes nothing.
 //
 // Each method has its own window, so a burst of new jobs delays neither the renewal of a lease nor a rate limit.
 

@@ -6,6 +6,7 @@ allows. The others wait here, and the most important ones leave first.
 
 import asyncio
 import heapq
+from collections.abc import Callable
 from dataclasses import dataclass
 
 from google.protobuf.message import Message
@@ -34,15 +35,15 @@ class _Call:
     deadline: float
     origin: Origin
     seen: int
-    future: asyncio.Future[Message]
+    future: asyncio.Future[Message | bytes]
     sent: bool = False
 
 
 class Pipeline:
-    """One stream. After it has ended, the link opens another."""
+    """One stream. `on_end` is called when it has ended, and the link then opens another."""
 
-    def __init__(self, stream: Stream[kv.PipelineResponse], tasks: Tasks) -> None:
-        self.ended = False
+    def __init__(self, stream: Stream[kv.PipelineResponse], tasks: Tasks, on_end: Callable[[], None]) -> None:
+        self._ended, self._on_end = False, on_end
         self._stream, self._loop = stream, asyncio.get_running_loop()
         self._waiting: list[tuple[int, int, _Call]] = []
         self._sent: dict[int, _Call] = {}
@@ -51,9 +52,16 @@ class Pipeline:
         tasks.spawn(self._read)
 
     async def call(
-        self, fields: tuple[str, str], request: Message, size: int, timeout: float, origin: Origin, seen: int
-    ) -> Message:
-        """Makes one attempt. Raises `Error` or `NoAnswer`."""
+        self,
+        fields: tuple[str, str],
+        request: Message,
+        size: int,
+        timeout: float,
+        origin: Origin,
+        default: Class,
+        seen: int,
+    ) -> Message | bytes:
+        """Makes one attempt, in the class `default` unless the origin has one. Raises `Error` or `NoAnswer`."""
         if len(self._waiting) >= WAITING_MAX:
             self._waiting = [entry for entry in self._waiting if not entry[2].future.done()]
             heapq.heapify(self._waiting)
@@ -61,7 +69,7 @@ class Pipeline:
                 raise Overloaded("too many calls of this client wait for the node: make fewer at a time")
         call = _Call(fields, request, size, self._loop.time() + timeout, origin, seen, self._loop.create_future())
         self._count = number = self._count + 1
-        heapq.heappush(self._waiting, (-origin.rank(_class_of(request), number), number, call))
+        heapq.heappush(self._waiting, (-origin.rank(default, number), number, call))
         self._write_soon()
         timer = self._loop.call_at(call.deadline, self._expire, call)
         try:
@@ -82,7 +90,7 @@ class Pipeline:
 
     def _write(self) -> None:
         self._will_write = False
-        while self._waiting and len(self._sent) < self._window and not self.ended:
+        while self._waiting and len(self._sent) < self._window and not self._ended:
             message, size, now = kv.PipelineRequest(), 0, self._loop.time()
             while self._waiting and len(self._sent) < self._window and size < MESSAGE_BYTES:
                 rank, number, call = heapq.heappop(self._waiting)
@@ -123,7 +131,8 @@ class Pipeline:
             # A node that refuses the stream itself has read none of its calls.
             refusal = error if isinstance(error, (Denied, Invalid)) and not accepted else None
         finally:
-            self.ended = True
+            self._ended = True
+            self._on_end()
             self._stream.cancel()
             for call in [*self._sent.values(), *(entry[2] for entry in self._waiting)]:
                 if not call.future.done():
@@ -132,11 +141,12 @@ class Pipeline:
                     call.future.set_exception(failure)
 
 
-def _class_of(request: Message) -> Class:
+def class_of(request: Message) -> Class:
+    """The default class of a call that is not critical."""
     if isinstance(request, kv.FilteredScanRequest):
-        return _class_of(request.scan)
+        return class_of(request.scan)
     if isinstance(request, kv.FilteredLookupRequest):
-        return _class_of(request.lookup)
+        return class_of(request.lookup)
     if isinstance(request, (kv.ScanRequest, kv.LookupRequest)):
         return "bulk" if request.count_only or not 1 <= request.limit <= SHORT_SCAN_ROWS else "normal"
     return "normal"

@@ -26,6 +26,8 @@ class Link:
         self._channel = Channel(endpoint, settings)
         self.stream, self._new_channel = self._channel.stream, partial(Channel, endpoint, settings)
         self.is_closed = self._channel.is_closed
+        self.level = 0
+        """The feature level that the node has reported on this connection, or 0."""
         self._spares: list[Channel] = []
         """Idle channels for native threads under gevent: at most one for each thread that has called at one time."""
         self._closed = False
