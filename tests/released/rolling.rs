@@ -192,7 +192,7 @@ async fn assert_shop_is_upgraded(cluster: &Cluster, released: &Path) {
     let stock = || cluster.trivet(&["get", "product_stock", "tea"]).ok().trim().to_owned();
     cluster.trivet(&["order", "expire", "--once"]).ok();
     assert_eq!(stock(), "9");
-    cluster.trivet(&["order", "expire", "--release", "--yes"]).ok();
+    cluster.trivet(&["order", "expire", "--release"]).ok();
     eventually("the stock returns", || async { Some(stock()).filter(|stock| stock == "10").ok_or(()) }).await;
     assert_eq!(cluster.trivet(&["order", "stats", "buyer", "-o", "json"]).json()["spent"], "1.00");
 }

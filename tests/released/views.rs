@@ -192,7 +192,7 @@ async fn retired_views_are_rebuilt_or_refuse_reads_and_name_the_correction() {
     assert_eq!(rebuilt(&cluster, "coupons").await["rebuild"]["changed_rows"], 1);
     has_rows(&cluster, "coupons", 1).await;
     assert_eq!(ask(&cluster, "await_shop 2>&1"), "");
-    rebuilt(&cluster, "orders_by_user").await;
+    has_rows(&cluster, "orders_by_user", 1).await;
     assert_eq!(cluster.trivet(&["order", "stats", "ana", "-o", "json"]).json()["credited"], "0.00");
     assert!(cluster.trivet(&["lookup", "user_stats", "ana", "--full"]).ok().contains(r#""largest":7"#));
 

@@ -140,8 +140,9 @@ async fn answers_prove_their_source_age_and_reads_can_bound_it() {
 
     // A set-up protects the table against new links.
     site.create(LINK).ok();
-    assert_proven_answers_have(cluster, 0).await;
+    site.run("link wait in").ok();
     site.run("order setup").ok();
+    assert_proven_answers_have(cluster, 0).await;
     cluster.transfer("orders", "o-1", cluster.leader("orders", "o-1").await.0 % 3 + 1).await;
     server.sql("UPDATE orders SET amount = 1").await;
     assert_proven_answers_have(cluster, 1).await;
