@@ -62,7 +62,7 @@ pub struct Setup {
     /// Also create the tables product_stock and user_balances and the queue order_timeouts, for `order checkout`
     #[arg(long)]
     checkout: bool,
-    /// Create the views of the archive; from feature level 6 on, every setup does
+    /// Create the views of the archive; every setup does, except during an upgrade
     #[arg(long)]
     archived_stats: bool,
     /// Also create three views with which `order list` needs no scan to list or count the orders of all users
