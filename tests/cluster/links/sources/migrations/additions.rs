@@ -62,10 +62,16 @@ pub async fn rewrites_copy_nothing(case: Case<'_>) {
     case.assert_equal().await;
 }
 
-/// Adds a column, places an order at once, and asks for the column, which the link cannot fill in yet.
+/// Adds a column that the gate holds back, and places an order at once.
 async fn add_held_column(case: Case<'_>) {
     case.deployment.gate.hold(&case.named(ADDED));
     case.sql(&format!("ALTER TABLE @_items ADD {ADDED} INT DEFAULT 7; {}", order(3))).await;
+}
+
+/// Asks a running link for that column. The alteration restarts the link, which compares the whole table if it has not yet
+/// stored that the migration explains the table's new creation time.
+async fn ask_for_column(case: Case<'_>) {
+    case.fresh_documents("@_items").await;
     case.run_with_file("link alter", &case.definition_with(LONGER)).ok();
 }
 
@@ -91,6 +97,7 @@ async fn release_and_compare(case: Case<'_>, copies: [usize; 3]) {
 pub async fn orders_arrive_while_a_column_is_filled_in(case: Case<'_>) {
     let copies = case.copies();
     add_held_column(case).await;
+    ask_for_column(case).await;
     assert_fresh_while_held(case, ADDED, 4).await;
     release_and_compare(case, copies).await;
 }
@@ -100,6 +107,7 @@ pub async fn a_column_from_a_pause_is_filled_in(case: Case<'_>) {
     case.pause().await;
     case.sql(&order(5)).await;
     add_held_column(case).await;
+    case.run_with_file("link alter", &case.definition_with(LONGER)).ok();
     case.resume();
 
     assert_fresh_while_held(case, ADDED, 4).await;
@@ -110,6 +118,7 @@ pub async fn the_next_runner_fills_in_a_column(deployment: &mut Deployment, name
     let case = deployment.case(name);
     let copies = case.copies();
     add_held_column(case).await;
+    ask_for_column(case).await;
     assert_fresh_while_held(case, ADDED, 4).await;
 
     deployment.kill_runner();
