@@ -17,10 +17,10 @@ pub mod client {
 pub mod orders {
     pub use trivet_client::orders::{
         Amount, ArchiveParams, Archived, Change, CheckedOut, Checkout, CheckoutJob, Created, CurrencyTotals,
-        EraseParams, Erased, Expired, Found, Item, ListParams, Listed, ListedOrder, Move, Moved, NewOrder, Order,
-        OrderPage, Orders, OwnFields, PageParams, Product, ReadParams, Selection, Status, Step, StepRule, Steps,
-        Submission, Totals, TotalsParams, TransitionParams, Update, UpdateJob, Updated, UserStats, key_for,
-        new_request_id,
+        EraseParams, Erased, Expired, Found, Item, ListParams, Listed, ListedOrder, Money, Move, Moved, NewOrder,
+        Order, OrderPage, Orders, OwnFields, PageParams, Product, ReadParams, Refund, ReturnedItem, Selection, Status,
+        Step, StepRule, Steps, Submission, Totals, TotalsParams, TransitionParams, Update, UpdateJob, Updated,
+        UserStats, key_for, new_request_id,
     };
 
     /// Creates the tables and views of orders.

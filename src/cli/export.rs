@@ -40,11 +40,23 @@ const PAGES_PER_CHECKPOINT: u32 = 16;
 
 /// Output formats of an export.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-enum ExportFormat {
+pub enum ExportFormat {
     /// One JSON object per line with key, version and value
     Jsonl,
     /// Key and value, or key and the --fields of JSON documents
     Csv,
+}
+
+impl ExportFormat {
+    /// The format that the name of the output file suggests.
+    pub fn of_file(file: Option<&Path>) -> ExportFormat {
+        let name = file.map(|path| path.to_string_lossy().to_ascii_lowercase()).unwrap_or_default();
+        if name.strip_suffix(".gz").unwrap_or(&name).ends_with(".csv") {
+            ExportFormat::Csv
+        } else {
+            ExportFormat::Jsonl
+        }
+    }
 }
 
 /// Writes all rows of a table to a file or to the standard output.
@@ -97,11 +109,7 @@ struct ExportPosition {
 /// Runs `export`.
 pub async fn run(mut args: Args, global: &Global) -> Ended {
     args.file.take_if(|path| path.as_os_str() == "-");
-    let csv_name = |path: &PathBuf| {
-        let name = path.to_string_lossy().to_ascii_lowercase();
-        name.strip_suffix(".gz").unwrap_or(&name).ends_with(".csv")
-    };
-    let by_name = if args.file.as_ref().is_some_and(csv_name) { ExportFormat::Csv } else { ExportFormat::Jsonl };
+    let by_name = ExportFormat::of_file(args.file.as_deref());
     let layout = Layout { format: args.format.unwrap_or(by_name), fields: args.fields.clone(), hex: args.hex };
     if layout.format == ExportFormat::Jsonl && (args.hex || !args.fields.is_empty()) {
         return Err(Stop::usage("--fields and --hex only work with --format csv"));
@@ -262,14 +270,15 @@ impl Layout {
     }
 }
 
-fn csv_line<'a>(cells: impl Iterator<Item = &'a str>, into: &mut Vec<u8>) -> Ended<()> {
+/// Appends one line of CSV.
+pub fn csv_line<'a>(cells: impl Iterator<Item = &'a str>, into: &mut Vec<u8>) -> Ended<()> {
     let mut writer = csv::WriterBuilder::new().from_writer(into);
     writer.write_record(cells).map_err(|error| Stop::error(error.to_string()))?;
     writer.flush().map_err(Stop::from)
 }
 
 /// The output, and the progress of the export.
-struct ExportSink {
+pub struct ExportSink {
     out: ExportOutput,
     checkpoint: Option<Checkpoint>,
     rows: u64,
@@ -284,17 +293,29 @@ enum ExportOutput {
     Gzip(GzEncoder<BufWriter<File>>),
 }
 
+impl ExportOutput {
+    fn of_file(path: &Path, file: File) -> ExportOutput {
+        let file = BufWriter::new(file);
+        if path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("gz")) {
+            ExportOutput::Gzip(GzEncoder::new(file, Compression::default()))
+        } else {
+            ExportOutput::Plain(file)
+        }
+    }
+}
+
 impl ExportSink {
-    fn open(args: &Args, layout: &Layout) -> Ended<ExportSink> {
-        let Some(path) = &args.file else {
-            return Ok(ExportSink {
-                out: ExportOutput::Standard,
-                checkpoint: None,
-                rows: 0,
-                cursor: None,
-                expires: false,
-            });
+    /// The output of an export that cannot continue after an interruption. Without a path, it is the standard output.
+    pub fn without_checkpoint(path: Option<&Path>, force: bool) -> Ended<ExportSink> {
+        let out = match path {
+            Some(path) => ExportOutput::of_file(path, create(path, force)?),
+            None => ExportOutput::Standard,
         };
+        Ok(ExportSink { out, checkpoint: None, rows: 0, cursor: None, expires: false })
+    }
+
+    fn open(args: &Args, layout: &Layout) -> Ended<ExportSink> {
+        let Some(path) = &args.file else { return ExportSink::without_checkpoint(None, false) };
 
         let mut name = path.file_name().unwrap_or_default().to_owned();
         name.push(format!(".{}.export", args.table));
@@ -315,13 +336,7 @@ impl ExportSink {
             None => (create(path, args.force)?, 0, None),
         };
 
-        let file = BufWriter::new(file);
-        let gzipped = path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("gz"));
-        let out = if gzipped {
-            ExportOutput::Gzip(GzEncoder::new(file, Compression::default()))
-        } else {
-            ExportOutput::Plain(file)
-        };
+        let out = ExportOutput::of_file(path, file);
         Ok(ExportSink { out, checkpoint: Some(checkpoint), rows, cursor, expires })
     }
 
@@ -332,7 +347,8 @@ impl ExportSink {
         Ok(ExportSink { expires: true, ..ExportSink::open(&Args { force: true, ..args.clone() }, layout)? })
     }
 
-    fn write(&mut self, text: &[u8]) -> Ended<()> {
+    /// Appends text to the output.
+    pub fn write(&mut self, text: &[u8]) -> Ended<()> {
         match &mut self.out {
             ExportOutput::Standard => output::stream_stored(&String::from_utf8_lossy(text))?,
             ExportOutput::Plain(out) => out.write_all(text)?,
@@ -373,7 +389,8 @@ impl ExportSink {
         }
     }
 
-    fn finish(self) -> Ended<()> {
+    /// Completes the output, and waits until a file is on disk.
+    pub fn finish(self) -> Ended<()> {
         match self.out {
             ExportOutput::Standard => {}
             ExportOutput::Plain(mut out) => {

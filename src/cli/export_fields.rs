@@ -65,6 +65,11 @@ async fn refusal(table: &Table, prefix: Option<&str>, path: &str) -> Option<Erro
 
 /// The chosen fields of the document in a row. Numbers keep the digits that they have in the document.
 pub fn cells(paths: &[String], key: &[u8], value: &[u8]) -> Ended<Vec<String>> {
+    cells_with(paths, key, value, |text| text)
+}
+
+/// Like [`cells`]. `of_text` makes the cell of a field that is a JSON string.
+pub fn cells_with(paths: &[String], key: &[u8], value: &[u8], of_text: fn(String) -> String) -> Ended<Vec<String>> {
     let no_document = |_| {
         Stop::error(format!("the value of key {} is not a JSON document: export without --fields", text::show(key)))
     };
@@ -74,7 +79,7 @@ pub fn cells(paths: &[String], key: &[u8], value: &[u8]) -> Ended<Vec<String>> {
 
     let cell = |path: &String| match in_object(&fields, path, DEPTH_MAX).map(|found| found.map(RawValue::get)) {
         Ok(None | Some("null")) => Ok(String::new()),
-        Ok(Some(text)) if text.starts_with('"') => serde_json::from_str(text).map_err(no_document),
+        Ok(Some(text)) if text.starts_with('"') => serde_json::from_str(text).map(of_text).map_err(no_document),
         Ok(Some(other)) => Ok(text::compact_json(other)),
         Err(InElements) => Err(Stop::error(format!(
             "{path} lies in the elements of a list in key {}, but a cell has one value: name an element as in \

@@ -130,6 +130,9 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     if tables.iter().any(|table| holds_timeouts(table.name())) {
         add_missing_timeouts(&client).await?;
     }
+    if tables.iter().any(|table| table.name() == ORDERS) {
+        erase_again(&client).await?;
+    }
     show(&report, global)
 }
 
@@ -192,6 +195,19 @@ async fn loss(table: &Table, bounds: &ScanBounds, to: Timestamp) -> Ended<Option
         let deleted = text::count(deleted, "key");
         format!("this replaces {replaced} and deletes {deleted} of {}, which --dry-run lists", table.name())
     }))
+}
+
+/// Repeats the erasures of customers that the rollback has undone.
+async fn erase_again(client: &Client) -> Ended<()> {
+    let orders = Orders::new(client.clone()).erase_again().await.map_err(|error| {
+        let stop = Stop::from(error);
+        let advice = "the tables are rolled back, but may have erased customers: run `trivet order erase --again`";
+        Stop { message: format!("{}\n{advice}", stop.message), ..stop }
+    })?;
+    if orders > 0 {
+        eprintln!("note: earlier erasures were repeated in {}", text::count(orders as u64, "order"));
+    }
+    Ok(())
 }
 
 /// Gives held timeouts to the checkouts that the rollback has left without one, and says how to release them.

@@ -5,7 +5,8 @@
 //! - An order changes only as its status and the shop's named steps allow, and it records every change (`changes`).
 //! - A checkout takes stock once. Its order returns it once if it is cancelled or not paid in time (`timeouts`).
 //! - An order is found by its id, whether it is live or archived, and in the list of its user (`reads`).
-//! - Archiving changes no total (`archive`). All orders can be listed, counted, exported and erased (`merchant`).
+//! - Archiving changes no total (`archive`). All orders can be listed, counted and exported (`merchant`).
+//! - An erasure removes the person and keeps the books, also after a restore (`erasure`).
 //! - The orders that a promotion has lost come back once, with their stock (`losses`).
 //! - Each call can be repeated after a crash of the caller or of a node, with the effect of one call.
 //!
@@ -23,6 +24,7 @@
 
 mod archive;
 mod changes;
+mod erasure;
 mod losses;
 mod merchant;
 mod reads;
@@ -34,8 +36,9 @@ mod tests;
 mod timeouts;
 mod upgrade;
 
+pub use erasure::erasure_needs;
 pub use losses::{COUNTER_TABLES, LostOrder, LostWrites, SortedLosses};
-pub use merchant::{erasure_needs, goes_back};
+pub use merchant::goes_back;
 pub use rows::keys::PREVIOUS_SETTINGS;
 pub use setup::views::{is_view, is_view_of_orders, upgraded_view};
 pub use setup::{set_up_names, set_up_needs};
@@ -53,7 +56,8 @@ use trivet_base::types::{Action, Answer, Class, Error, Outcome, ReadLevel, Reaso
 use trivet_client::queue::{NewJob, Queue};
 use trivet_client::{Client, OwnNode, ServiceWork, Table};
 use trivet_wire::orders::tables::{
-    ARCHIVE_BY_USER, ARCHIVE_STATS, INDEX_OF_ARCHIVE, ORDER_KEYS, ORDERS_ARCHIVE, PRODUCT_STOCK, USER_BALANCES,
+    ARCHIVE_BY_USER, ARCHIVE_STATS, INDEX_BY_CHANGE, INDEX_OF_ARCHIVE, ORDER_KEYS, ORDERS_ARCHIVE, PRODUCT_STOCK,
+    USER_BALANCES,
 };
 
 use self::submissions::recent_sales::RecentSales;
@@ -150,7 +154,10 @@ impl Shop {
     }
 
     fn table(&self, name: &'static str) -> Table {
-        let is_fed = || ![ORDER_KEYS, ORDERS_ARCHIVE, ARCHIVE_BY_USER, ARCHIVE_STATS, INDEX_OF_ARCHIVE].contains(&name);
+        let is_fed = || {
+            ![ORDER_KEYS, ORDERS_ARCHIVE, ARCHIVE_BY_USER, ARCHIVE_STATS, INDEX_OF_ARCHIVE, INDEX_BY_CHANGE]
+                .contains(&name)
+        };
         match self.max_source_age {
             Some(age) if is_fed() => self.client.table(name).max_source_age(age),
             _ => self.client.table(name),

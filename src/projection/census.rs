@@ -14,7 +14,7 @@ use super::expression::ExpressionPlace;
 use super::number_texts::NumberTexts;
 use super::projector::Projector;
 use super::related::{Fetch, Join, KEY_FIELD, our_fields};
-use super::source::Source;
+use super::source::{Source, last_step};
 use super::source_expressions::SourceExpressions;
 
 /// Number of documents that are examined closely: for numbers in texts, and for names to suggest for misspelt ones.
@@ -300,7 +300,7 @@ impl Definition {
         fields.extend(self.aggregated_paths().into_iter().filter(is_stored));
         fields.extend(operands.values().flatten().cloned());
         // The order service writes its own fields only where an order needs them.
-        fields.retain(|path| !path.starts_with("trivet_"));
+        fields.retain(|path| !last_step(path).starts_with("trivet_"));
         Ok(fields)
     }
 

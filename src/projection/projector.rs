@@ -1,11 +1,12 @@
 //! Compiled definitions, which turn a change of one source row into effects on rows of the view.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::types::{Edition, Level, Result};
+use trivet_base::types::{CHANGED_FIELD, Edition, Level, Result, Timestamp};
 
 use super::aggregates::Measure;
 use super::contribution::{Contribution, Contributor, Findings, shared_members};
@@ -85,6 +86,10 @@ impl Projector {
         if shows_groups && !edition.gives_sql_results() {
             let feature = "views with group_by and whole_transactions = false";
             Level::PREVIOUS.require(Level::GROUPS_WITHOUT_CUTS, feature)?;
+        }
+
+        if definition.sources.iter().any(|source| source.with_changed_ms) && !edition.gives_sql_results() {
+            Level::PREVIOUS.require(Level::CHANGE_TIMES, "views with with_changed_ms")?;
         }
 
         let sources = (0..definition.sources.len())
@@ -214,6 +219,21 @@ impl Projector {
     fn plain_source(&self, source: usize) -> Option<&Contributor> {
         let ProjectorSources::Declared { sources, .. } = &self.sources else { return None };
         sources.get(source).filter(|source| source.has_plain_tag())
+    }
+
+    /// Whether a source reads the times of its versions.
+    pub fn reads_versions(&self, source: usize) -> bool {
+        let ProjectorSources::Declared { sources, .. } = &self.sources else { return false };
+        sources.get(source).is_some_and(Contributor::reads_versions)
+    }
+
+    /// The document that a source reads in this version of a row.
+    pub fn document_in<'a>(&self, source: usize, value: &'a [u8], version: Timestamp) -> Cow<'a, [u8]> {
+        let fields = self.reads_versions(source).then(|| value.trim_ascii_start().strip_prefix(b"{")).flatten();
+        let Some(fields) = fields else { return Cow::Borrowed(value) };
+
+        let separator = if fields.trim_ascii_start().starts_with(b"}") { "" } else { "," };
+        Cow::Owned([format!(r#"{{"{CHANGED_FIELD}":{}{separator}"#, version.millis()).as_bytes(), fields].concat())
     }
 
     /// Projects a change of one row of source number `source`. `before` and `after` are the row's values, `None` if

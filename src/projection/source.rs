@@ -28,6 +28,8 @@ pub struct Source {
     pub table: String,
     /// Whether the table's values are counters. The view reads a counter as the document `{"value": NUMBER}`.
     pub counter: bool,
+    /// Whether the view reads each document with the field `trivet_changed_ms`: the time of its version.
+    pub with_changed_ms: bool,
     /// A CEL expression that is true for the documents of the view.
     pub filter: Option<String>,
     /// A list in the document. Each of its elements contributes to the view, and paths through it lead to the element.
@@ -199,6 +201,8 @@ struct WrittenSource {
     table: String,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     counter: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    with_changed_ms: bool,
     #[serde(default, rename = "where", skip_serializing_if = "Option::is_none")]
     filter: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -262,6 +266,7 @@ impl TryFrom<WrittenSource> for Source {
 
         Ok(Source {
             table,
+            with_changed_ms: written.with_changed_ms,
             counter,
             filter,
             for_each,
@@ -322,6 +327,7 @@ impl From<Source> for WrittenSource {
         WrittenSource {
             table,
             counter,
+            with_changed_ms: source.with_changed_ms,
             filter,
             for_each,
             distinct,

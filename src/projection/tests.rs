@@ -1,6 +1,7 @@
 //! Tests that a view has the rows that its definition derives from the sources, after any history and however changes
 //! are batched.
 
+mod change_times;
 mod computed;
 mod conditions;
 mod golden;

@@ -128,6 +128,14 @@ impl Definition {
         check_for_each(source)?;
         check_computed_names(source)?;
 
+        // Only workers and the verification know the version of a document.
+        let is_plain = self.whole_transactions == Some(false) && self.on_bad_document == BadDocuments::Skip;
+        if source.with_changed_ms && (!is_plain || source.counter) {
+            return Err(Error::invalid(
+                "with_changed_ms needs documents, whole_transactions = false and on_bad_document = \"skip\"",
+            ));
+        }
+
         if !source.order_by.is_empty() && self.kind != Kind::Rekeyed {
             return Err(Error::invalid(
                 "order_by belongs to a view of kind = \"rekeyed\": to sort groups, use group_by and an order_by at the top",

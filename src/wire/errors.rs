@@ -46,6 +46,8 @@ use super::proto::v1;
 pub const DOMAIN: &str = "trivet";
 /// The trailer that holds the reason of an error as plain text.
 pub const REASON_TRAILER: &str = "trivet-reason";
+/// The trailer with [`Error::subject`].
+const SUBJECT_TRAILER: &str = "trivet-subject-bin";
 /// The key of `ErrorInfo.metadata` that holds the id of the node to try instead.
 const LEADER: &str = "leader";
 /// Suggested wait before a retry, if the error does not specify one. In about this time, a full queue drains.
@@ -135,6 +137,9 @@ fn status_with_code(code: Code, error: &Error, mut metadata: HashMap<String, Str
 
     let mut trailers = MetadataMap::new();
     trailers.insert(REASON_TRAILER, MetadataValue::from_static(error.reason.as_str()));
+    if let Some(subject) = &error.subject {
+        trailers.insert_bin(SUBJECT_TRAILER, MetadataValue::from_bytes(subject));
+    }
     Status::with_error_details_and_metadata(code, bounded(&error.message), details, trailers)
 }
 
@@ -195,6 +200,7 @@ pub fn error_of_status(status: &Status, write: bool) -> Error {
             message: status.message().to_owned(),
             leader: info.metadata.get(LEADER).and_then(|id| id.parse().ok()).map(NodeId),
             retry_after,
+            subject: status.metadata().get_bin(SUBJECT_TRAILER).and_then(|value| value.to_bytes().ok()).map(Box::new),
         },
         None if write => Error {
             reason: Reason::ResultUndetermined,
@@ -205,12 +211,14 @@ pub fn error_of_status(status: &Status, write: bool) -> Error {
             ),
             leader: None,
             retry_after,
+            subject: None,
         },
         None => Error {
             reason: reason_of_code(bare_code(status), false),
             message: format!("{:?}: {}", status.code(), clip(status.message())),
             leader: None,
             retry_after,
+            subject: None,
         },
     }
 }
@@ -233,6 +241,7 @@ pub fn to_failure(error: &Error) -> v1::Failure {
         message: bounded(&error.message).into_owned(),
         leader: error.leader.map(|node| node.0),
         retry_after_ms: advised_wait(error).map(|wait| u64::try_from(wait.as_millis()).unwrap_or(u64::MAX)),
+        subject: error.subject.as_deref().cloned(),
     }
 }
 
@@ -243,6 +252,7 @@ pub fn error_of_failure(failure: v1::Failure, write: bool) -> Error {
         message: failure.message,
         leader: failure.leader.map(NodeId),
         retry_after: failure.retry_after_ms.map(Duration::from_millis),
+        subject: failure.subject.map(Box::new),
     }
 }
 

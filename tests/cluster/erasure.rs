@@ -61,6 +61,11 @@ fn place_orders(cluster: &Cluster) -> Vec<String> {
     run(cluster, "order archive --older-than 1ms").ok();
     assert!(run(cluster, "scan orders_archive --full").ok().contains(&archived));
 
+    // An erasure needs closed orders.
+    for (id, status) in [(&updated, "cancelled"), (&bought, "shipped"), (&bought, "completed")] {
+        run(cluster, &format!("order transition {id} {status}")).ok();
+    }
+
     // The outcome of an unmet condition contains the row.
     let file = cluster.root().join("transaction.jsonl");
     let condition = format!(r#"{{"table":"orders","if":"{updated}","absent":true}}"#);
@@ -167,7 +172,7 @@ async fn an_erased_address_is_in_no_answer_record_or_file_after_the_stated_time(
 
     let view = cluster.root().join("view.toml");
     std::fs::write(&view, VIEW).expect("written");
-    run(&cluster, "order setup --checkout --shards 2").ok();
+    run(&cluster, "order setup --checkout --shards 2 --keep vat").ok();
     run(&cluster, &format!("view create {}", view.display())).ok();
     eventually("the views are built", || async {
         let unready = TABLES.iter().find(|table| run(&cluster, &format!("scan {table}")).code != 0);

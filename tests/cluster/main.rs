@@ -73,6 +73,7 @@ mod moments;
 mod monitoring;
 mod names;
 mod near_cache;
+mod order_books;
 mod order_costs;
 mod order_imports;
 mod order_placement;

@@ -286,8 +286,17 @@ async fn an_interrupted_erasure_continues_and_leaves_only_what_the_books_need() 
     let before = rows();
     let dry_run = run(&cluster, "order erase --user secret-ana --dry-run -o json").json();
     assert_eq!(json!([dry_run["order_ids"], dry_run["open"]]), json!([[unpaid, archived, moved], 2]));
+    assert_eq!(dry_run["removed_fields"], json!(["items.engraving", "mail"]));
     assert_eq!(run(&cluster, "order erase --user secret-ana").code, 2);
+    assert_eq!(run(&cluster, "order erase --user secret-ana --yes").code, 3);
     assert_eq!(rows(), before);
+
+    for id in [&unpaid, &moved] {
+        run(&cluster, &format!("order transition {id} cancelled")).ok();
+    }
+    assert_eq!(run(&cluster, "scan product_stock -o json").json()["value"], "5");
+    assert_eq!(run(&cluster, "get user_balances secret-guest").ok().trim(), "500");
+    run(&cluster, "order setup --keep=").ok();
 
     let orders = connect(&cluster).await;
     run(&cluster, "table create orders.replaced-1 --hash").ok();
@@ -298,7 +307,7 @@ async fn an_interrupted_erasure_continues_and_leaves_only_what_the_books_need() 
     let document = |number: u32| {
         let order = json!({
             "order_id": number.to_string(), "business_key": number.to_string(), "user_id": "secret-ana",
-            "status": "paid", "amount": 1, "items": [], "created_ms": FIRST_MS, "updated_ms": FIRST_MS,
+            "status": "completed", "amount": 1, "items": [], "created_ms": FIRST_MS, "updated_ms": FIRST_MS,
         });
         Bytes::from(order.to_string())
     };
@@ -308,7 +317,12 @@ async fn an_interrupted_erasure_continues_and_leaves_only_what_the_books_need() 
 
     let request = EraseUserRequest { user_id: "secret-ana".into(), ..Default::default() };
     let mut service = OrdersClient::with_interceptor(cluster.bare(1), with_long_deadline);
-    let part = service.erase_user(request).await.expect("begun").into_inner();
+    let mut part = service.erase_user(request.clone()).await.expect("begun").into_inner();
+    // The first calls only check the orders.
+    while part.order_ids.is_empty() {
+        let request = EraseUserRequest { page_token: part.page_token.expect("a token"), ..request.clone() };
+        part = service.erase_user(request).await.expect("continued").into_inner();
+    }
     assert!(part.page_token.is_some() && rows().concat().contains("secret"), "{part:?}");
     run(&cluster, "order erase --user secret-ana --yes").ok();
     assert!(!rows().concat().contains("secret"), "{:#?}", rows());
@@ -324,7 +338,6 @@ async fn an_interrupted_erasure_continues_and_leaves_only_what_the_books_need() 
     for repeat in [create, &checkout] {
         assert!(run(&cluster, &format!("order {repeat}")).said().contains(Reason::KeyTaken.as_str()));
     }
-    run(&cluster, &format!("order transition {unpaid} cancelled")).ok();
     assert_eq!(run(&cluster, "scan product_stock -o json").json()["value"], "5");
     assert!(!rows().concat().contains("secret"), "{:#?}", rows());
 }

@@ -5,6 +5,7 @@ use serde_json::json;
 use trivet_base::types::ReadLevel;
 use trivet_client::orders::{
     Amount, ArchiveParams, EraseParams, ListParams, NewOrder, Orders, PageParams, Selection, SetUp, Status, Submission,
+    Update,
 };
 
 use crate::harness::{Cluster, eventually};
@@ -120,6 +121,12 @@ async fn pages_counts_exports_totals_and_erasures_read_only_the_rows_that_they_c
     let by_status = async |orders: &Orders, _| orders.list(&params).await.expect("listed").body.orders.len();
     shop.assert_cost("a user's orders in one status", 6, 10, by_status).await;
 
+    // An erasure needs closed orders.
+    for number in (0..10 * ROUNDS).filter(|number| !number.is_multiple_of(3)) {
+        let refund =
+            Update::new(&number.to_string(), "refund", "desk").refunding(Amount::parse("1").expect("an amount"));
+        shop.orders.update(&refund).await.expect("refunded");
+    }
     let erasure = async |orders: &Orders, round| {
         orders.erase(&EraseParams::of(&format!("small-{round}"))).await.expect("erased").body.order_ids.len()
     };

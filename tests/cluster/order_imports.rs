@@ -122,3 +122,32 @@ async fn an_order_export_is_imported_again_unchanged() {
     assert!(import(&target, &exported.join("\n")).starts_with("imported 4 orders"));
     assert_eq!(export(&target), exported);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn an_order_import_skips_the_fees_of_a_report_and_keeps_its_currencies() {
+    const REPORT: &str = "\
+Type,order_id,user_id,status,created_ms,product_id,quantity,price,Currency
+Order,1,ana,paid,1700000000,tea,1,10.00,EUR
+Fee,1,--,--,1700000000,--,--,-0.35,USD
+Order,2,ana,paid,1700000000,pot,1,1500,JPY
+";
+    let cluster = Cluster::of(1).await;
+    let run = |line: &str| cluster.trivet(&line.split_whitespace().collect::<Vec<_>>());
+    let path = cluster.root().join("report.csv");
+    std::fs::write(&path, REPORT).expect("written");
+    let import = |options: &str| run(&format!("order import {} --null=-- {options}", path.display()));
+    run("order setup --shards 1").ok();
+
+    let misspelled = import("--where doc.Type=='order'");
+    assert!(misspelled.code == 1 && misspelled.err.contains("--where keeps nothing"), "{misspelled:?}");
+
+    let first = import("--where doc.Type=='Order'").ok();
+    assert!(first.starts_with("imported 2 orders") && first.contains("; skipped 1 line"), "{first}");
+    let again = import("--where doc.Type=='Order' -o json").json();
+    assert_eq!([&again["present"], &again["different"], &again["skipped"]], [2, 0, 1]);
+    for (id, currency) in [("1", "EUR"), ("2", "JPY")] {
+        let stored = run(&format!("get orders {id}")).ok();
+        assert!(stored.contains(&format!(r#""trivet_currency":"{currency}""#)), "{stored}");
+    }
+}

@@ -149,6 +149,8 @@ async fn a_full_quota_refuses_new_orders_but_no_payment_and_no_erasure() {
     })
     .await;
 
-    shop.run(&format!("order transition {id} paid")).ok();
+    for status in ["paid", "shipped", "completed"] {
+        shop.run(&format!("order transition {id} {status}")).ok();
+    }
     assert_eq!(shop.run("order erase --user ana --yes -o json").json()["order_ids"], json!([id]));
 }

@@ -94,6 +94,7 @@ impl Restore<'_> {
         })?;
         restored.failed_links = self.create_links(&plan.extras.links).await;
         self.add_missing_timeouts(plan).await;
+        restored.notes.extend(self.erase_again(plan).await?.inspect(|note| self.meter.note(note)));
 
         if !replaces {
             let waited = self.wait_for_views(plan, |names| &names.name).await;

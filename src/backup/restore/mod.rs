@@ -26,6 +26,7 @@ mod access;
 mod apply;
 mod between;
 mod check;
+mod erasures;
 mod extras;
 mod fingerprint;
 mod gaps;

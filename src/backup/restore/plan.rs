@@ -27,7 +27,8 @@ use crate::manifest::{Backup, TableEntry, TableSettings, ViewEntry};
 use crate::time;
 
 /// The tables that a restore of all tables leaves alone if the cluster has them, each with the reason.
-const INTERNAL_TABLES: [(&str, &str); 4] = [
+const INTERNAL_TABLES: [(&str, &str); 5] = [
+    (trivet_base::types::ERASURES_TABLE, "the erasures since the backup must hold"),
     (LEASES_TABLE, "running programs hold the cluster's leases"),
     (trivet_base::types::LINKS_TABLE, "it has the positions of the cluster's own links"),
     (trivet_base::types::QUOTAS_TABLE, "it has the cluster's own counts of today"),

@@ -3,6 +3,8 @@
 use std::fmt;
 use std::time::Duration;
 
+use bytes::Bytes;
+
 use super::NodeId;
 
 /// `Result` with this module's [`Error`].
@@ -189,12 +191,16 @@ pub struct Error {
     pub leader: Option<NodeId>,
     /// How long to wait before asking again, if that helps.
     pub retry_after: Option<Duration>,
+    /// The encoded object that has refused a change, as its service describes it. That service has found no earlier effect
+    /// of the request.
+    #[doc(hidden)]
+    pub subject: Option<Box<Bytes>>,
 }
 
 impl Error {
     /// An error with this reason and message.
     pub fn new(reason: Reason, message: impl Into<String>) -> Error {
-        Error { reason, message: message.into(), leader: None, retry_after: None }
+        Error { reason, message: message.into(), leader: None, retry_after: None, subject: None }
     }
 
     /// The class of this error.
@@ -227,9 +233,9 @@ impl Error {
     }
 
     /// The error to report if a retry failed with this error and an earlier attempt may have taken effect. It is
-    /// `RESULT_UNDETERMINED`, unless the shard itself refused the write.
+    /// `RESULT_UNDETERMINED`, unless the shard or the service itself refused the write.
     pub fn of_repeat(self) -> Error {
-        if self.reason.is_verdict() || self.reason == Reason::ResultUndetermined {
+        if self.reason.is_verdict() || self.subject.is_some() || self.reason == Reason::ResultUndetermined {
             return self;
         }
         let message = format!("an earlier attempt may have taken effect, and the retry failed: {self}");

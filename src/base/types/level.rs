@@ -35,6 +35,10 @@ impl Level {
     pub const TABLE_SETS: Level = Level(6);
     /// From this level on, an aggregate with `group_by` can do without cuts.
     pub const GROUPS_WITHOUT_CUTS: Level = Level(6);
+    /// From this level on, orders record returned items and late payments, and balances have currencies.
+    pub const ORDER_BOOKS: Level = Level(6);
+    /// From this level on, a view can read when its documents were written.
+    pub const CHANGE_TIMES: Level = Level(6);
     /// The level of the previous release, and the oldest one at which this build serves.
     pub const PREVIOUS: Level = Level(5);
     /// The newest level that this build knows. New clusters begin with it.

@@ -63,8 +63,8 @@ pub use locality::{DeclaredLocalities, DeclaredLocality};
 pub use lookup::{Lookup, ViewKey, ViewRow};
 pub use migration::{ChangedRows, Migration, MigrationObstacle};
 pub use mirror::{
-    CopiedPeriod, CutSchema, IDEMPOTENCY_TABLE, LEASES_TABLE, MIRROR_HOLD_MS_DEFAULT, MirrorCause, MirrorChange,
-    MirrorCut, MirrorFacts, MirrorReport, MirrorRole, MirrorRow, MirrorSchema, MirrorState, MirrorStatus,
+    CopiedPeriod, CutSchema, ERASURES_TABLE, IDEMPOTENCY_TABLE, LEASES_TABLE, MIRROR_HOLD_MS_DEFAULT, MirrorCause,
+    MirrorChange, MirrorCut, MirrorFacts, MirrorReport, MirrorRole, MirrorRow, MirrorSchema, MirrorState, MirrorStatus,
     MirrorVerification, MirroredTable, ShardSurvey, SwitchReview, Takeovers, WriteFloor, is_mirrored, is_reserved_name,
     no_mirror,
 };
@@ -87,8 +87,9 @@ pub use rule::{
 #[doc(hidden)]
 pub use schema::hex_bytes;
 pub use schema::{
-    ExchangeIntent, MergeIntent, Partitioning, QUEUE_TABLE_PREFIX, ReplicaDescriptor, ReplicaRole, ShardDescriptor,
-    SplitIntent, TABLE_NAME_BYTES_MAX, TableDescriptor, TableRef, TableState, ViewDescriptor, check_table_name,
+    CHANGED_FIELD, ExchangeIntent, MergeIntent, Partitioning, QUEUE_TABLE_PREFIX, ReplicaDescriptor, ReplicaRole,
+    ShardDescriptor, SplitIntent, TABLE_NAME_BYTES_MAX, TableDescriptor, TableRef, TableState, ViewDescriptor,
+    check_table_name,
 };
 pub use seen_requests::SeenRequests;
 pub use set::SetMember;

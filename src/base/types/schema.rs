@@ -105,6 +105,9 @@ pub struct TableDescriptor {
     pub set: Option<SetMember>,
 }
 
+/// The field in which a view with `with_changed_ms` reads when a document was written.
+pub const CHANGED_FIELD: &str = "trivet_changed_ms";
+
 /// Definition and state of a view. Only view maintenance writes to its rows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct ViewDescriptor {

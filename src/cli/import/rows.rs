@@ -67,6 +67,8 @@ pub struct Shape {
     pub mapped: Vec<String>,
     /// CSV columns that stay text if the file has them.
     pub optional_text: Vec<String>,
+    /// CSV cells that count as empty.
+    pub nulls: Vec<String>,
     /// CSV columns whose cells have several types.
     pub mixed: BTreeMap<String, Mix>,
     /// JSON: an object that begins with a list of this name only wraps the documents in that list.
@@ -178,6 +180,13 @@ impl Rows {
         };
         self.ended = next.as_ref().is_none_or(|(_, more)| !more);
         next.map(|(row, _)| row)
+    }
+
+    /// Keeps the last row, which starts on this line, from deciding the types of the columns.
+    pub fn disregard(&mut self, line: u64) {
+        if let RowParser::Table(table) = &mut self.source {
+            table.disregard(line);
+        }
     }
 
     /// The format of the file.

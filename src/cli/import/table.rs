@@ -43,8 +43,8 @@ struct ColumnTypes {
     as_text: bool,
     /// What [`Shape::mixed`] says about the column.
     known_mix: Option<Mix>,
-    /// Whether it has a text that cannot stand for a missing value.
-    has_words: bool,
+    /// The first line with a text that cannot stand for a missing value.
+    first_word: Option<u64>,
     /// The first lines with a text, a number and a boolean.
     first_lines: [Option<u64>; 3],
 }
@@ -147,7 +147,8 @@ impl CsvRows {
 
         match &shape.key {
             Some(template) => {
-                let (document, keys) = self.document(line, |name| template.fields().any(|field| field == name))?;
+                let (document, keys) =
+                    self.document(line, &shape.nulls, |name| template.fields().any(|field| field == name))?;
                 let key = template.key(|name| {
                     let found = keys.iter().find(|(known, _)| *known == name);
                     match found {
@@ -163,12 +164,14 @@ impl CsvRows {
     }
 
     /// Converts the current record to a document.
-    fn document(&mut self, line: u64, in_key: impl Fn(&str) -> bool) -> Result<Document<'_>, String> {
+    fn document(&mut self, line: u64, nulls: &[String], in_key: impl Fn(&str) -> bool) -> Result<Document<'_>, String> {
         let mut document = String::from("{");
         let mut keys = Vec::new();
         for (tally, field) in self.tallies.iter_mut().zip(&self.record).filter(|(tally, _)| !tally.name.is_empty()) {
             let plain = &*text::unguarded(field);
-            let cell = if tally.as_text || plain.len() < field.len() {
+            let cell = if nulls.iter().any(|null| null == plain.trim()) {
+                Cell::Null
+            } else if tally.as_text || plain.len() < field.len() {
                 Cell::Text(plain)
             } else {
                 Cell::read(plain, self.header.decimal).map_err(|Unclear| {
@@ -236,6 +239,15 @@ impl CsvRows {
         Ok(Row { line, key: bytes("key")?, value: bytes("value")?, expires_ms })
     }
 
+    /// Forgets the types in the last row, which starts on this line.
+    pub fn disregard(&mut self, line: u64) {
+        for tally in &mut self.tallies {
+            for first in tally.first_lines.iter_mut().chain([&mut tally.first_word]) {
+                *first = first.filter(|first| *first != line);
+            }
+        }
+    }
+
     /// The columns whose values so far have several types.
     pub fn mixed_columns(&self) -> BTreeMap<String, Mix> {
         self.tallies.iter().filter_map(|tally| Some((tally.name.clone(), tally.mix()?))).collect()
@@ -272,7 +284,9 @@ impl CsvRows {
 
 impl ColumnTypes {
     fn add(&mut self, cell: &Cell<'_>, line: u64, is_in_key: bool) {
-        self.has_words |= matches!(cell, Cell::Text(text) if is_in_key || !is_placeholder(text));
+        if matches!(cell, Cell::Text(text) if is_in_key || !is_placeholder(text)) {
+            self.first_word.get_or_insert(line);
+        }
         let kind = match cell {
             Cell::Null => return,
             Cell::Text(_) => 0,
@@ -284,7 +298,7 @@ impl ColumnTypes {
 
     fn mix(&self) -> Option<Mix> {
         match self.first_lines.map(|line| line.is_some()) {
-            [true, true, false] | [true, false, true] if !self.has_words => Some(Mix::Placeholders),
+            [true, true, false] | [true, false, true] if self.first_word.is_none() => Some(Mix::Placeholders),
             [true, true, _] | [true, _, true] | [_, true, true] => Some(Mix::Text),
             _ => None,
         }

@@ -30,7 +30,8 @@ const PAUSE: Duration = Duration::from_secs(1);
 pub struct Args {
     #[command(flatten)]
     order: super::Create,
-    /// Take this amount from the user's row in user_balances, which counts hundredths
+    /// Take this amount from the user's row in user_balances, which counts hundredths; a row such as {USER}/EUR pays the
+    /// orders in its currency
     #[arg(long, value_name = "AMOUNT", value_parser = super::parse_amount, allow_negative_numbers = true)]
     debit: Option<Amount>,
     /// After this time, the order expires unless it is paid: see `trivet order expire`

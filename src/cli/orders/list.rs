@@ -1,4 +1,4 @@
-//! `trivet order list` and `trivet order export`: the orders of one user or of the whole shop.
+//! `trivet order list`: the orders of one user or of the whole shop.
 
 use bytes::Bytes;
 use trivet_client::orders::{ListParams, Orders, PAGE_SIZE_MAX, PageParams, Selection, Status};
@@ -7,7 +7,7 @@ use super::read::{ArchiveChoice, Freshness};
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{output, text, time};
+use crate::common::{text, time};
 use crate::scan::FilterArgs;
 
 const LIMIT_DEFAULT: u64 = 50;
@@ -20,7 +20,7 @@ const LIMIT_DEFAULT: u64 = 50;
 /// Without a user, the command scans all orders, unless you have run `trivet order setup --index`.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  trivet order list 42\n  trivet order list 42 --status paid --status shipped --limit 10\n  trivet order list 42 --level at-least=117637120008060935 -o json\n  trivet order list --status paid --oldest-first\n  trivet order list --step packed --filter 'amount > 100'\n  trivet order list --since 2026-01-01 --count"
+    after_help = "Examples:\n  trivet order list 42\n  trivet order list 42 --status paid --status shipped --limit 10\n  trivet order list 42 --level at-least=117637120008060935 -o json\n  trivet order list --status paid --oldest-first\n  trivet order list --step packed --filter 'amount > 100'\n  trivet order list --since 2026-01-01 --count\n  trivet order list --changed-since 2026-01-31T12:00:00Z"
 )]
 pub struct Args {
     /// Id of the user [default: all users]
@@ -43,24 +43,9 @@ pub struct Args {
     freshness: Freshness,
 }
 
-/// Prints whole orders as they were at one moment, one JSON document on each line, in no particular order.
-///
-/// `trivet order import` reads this output.
-#[derive(Clone, Debug, clap::Args)]
-#[command(
-    after_help = "Examples:\n  trivet order export >orders.jsonl\n  trivet order export --status completed --since 2026-01-01 --until 2026-02-01"
-)]
-pub struct Export {
-    #[command(flatten)]
-    filter: Filter,
-    /// Only the orders of this user
-    #[arg(long, value_name = "USER")]
-    user: Option<String>,
-}
-
 /// Selects orders.
 #[derive(Clone, Debug, clap::Args)]
-struct Filter {
+pub struct Filter {
     /// Only orders in this status; may be repeated
     #[arg(long, value_name = "STATUS", value_parser = super::parse_status)]
     status: Vec<Status>,
@@ -70,6 +55,9 @@ struct Filter {
     /// Only orders created before this time, or before this day begins
     #[arg(long, value_name = "TIME", value_parser = time::parse_moment_ms)]
     until: Option<u64>,
+    /// Only orders that were changed in any way at or after this time, or this changed_ms; 0 selects all
+    #[arg(long, value_name = "TIME", value_parser = parse_changed_since)]
+    changed_since: Option<u64>,
     /// Only orders that are at this named step
     #[arg(long, value_name = "STEP")]
     step: Option<String>,
@@ -81,14 +69,17 @@ struct Filter {
 
 impl Filter {
     fn suits_list_of_user(&self) -> bool {
-        self.step.is_none() && self.fields.tests.is_empty() && self.archive.choice() != Some(true)
+        let needs_documents = self.step.is_some() || self.changed_since.is_some() || !self.fields.tests.is_empty();
+        !needs_documents && self.archive.choice() != Some(true)
     }
 
-    fn selection(&self, user_id: Option<String>) -> Selection {
+    /// The orders that pass, of one user or of all.
+    pub fn selection(&self, user_id: Option<String>) -> Selection {
         let mut selection = Selection::all();
         selection.statuses.clone_from(&self.status);
         selection.since_ms = self.since;
         selection.until_ms = self.until;
+        selection.changed_since_ms = self.changed_since;
         selection.user_id = user_id;
         selection.with_archived = self.archive.choice() == Some(true);
         selection.live_only = self.archive.choice() == Some(false);
@@ -96,6 +87,11 @@ impl Filter {
         selection.filter.clone_from(&self.fields.tests);
         selection
     }
+}
+
+/// A sync begins with 0. Any other number must be a plausible time, because one in a wrong unit would miss changes.
+fn parse_changed_since(text: &str) -> Result<u64, String> {
+    if text == "0" { Ok(0) } else { super::parse_created(text) }
 }
 
 /// Runs `order list`.
@@ -206,26 +202,4 @@ fn page_size(left: u64) -> u32 {
 
 fn say_more(token: &Bytes) {
     eprintln!("there may be more orders; continue with --page {}", text::hex(token));
-}
-
-/// Runs `order export`.
-pub async fn export(args: Export, global: &Global) -> Ended {
-    let orders = Orders::new(global.connect_for_bulk().await?);
-    let selection = args.filter.selection(args.user);
-
-    let mut token = None;
-    loop {
-        let page = orders.export(&selection, token.as_ref()).await?.body;
-        let mut lines = String::new();
-        for found in &page.orders {
-            lines += &(render::json_text(&found.order)? + "\n");
-        }
-        output::stream_stored(&lines)?;
-
-        token = page.page_token;
-        if token.is_none() {
-            break;
-        }
-    }
-    Ok(Exit::Ok)
 }

@@ -1,12 +1,14 @@
 //! The subcommands of `trivet order` that write: setup, create, transition, archive. The others are in `checkout`,
-//! `erase`, `import`, `list`, `read` and `update`.
+//! `erase`, `export`, `import`, `list`, `read` and `update`.
 
 mod checkout;
 mod erase;
+mod export;
 mod import;
 mod list;
 mod read;
 mod render;
+mod sheet;
 mod update;
 
 use std::time::Duration;
@@ -16,13 +18,13 @@ use trivet_base::runtime::random_u64;
 use trivet_base::types::{Answer, Kind, Timestamp};
 use trivet_client::orders::schema::{self, ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, SetUp};
 use trivet_client::orders::{ARCHIVE_LIMIT_MAX, Amount, ArchiveParams, Archived, Item, NewOrder, Orders, Status};
-use trivet_client::orders::{Created, Move, OwnFields, Submission, TransitionParams, Update, new_request_id};
+use trivet_client::orders::{Created, Found, Move, OwnFields, Submission, TransitionParams, Update, new_request_id};
 use trivet_orders::PLAUSIBLE_TIMES_MS;
 
 pub use self::checkout::held_timeouts_note;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{rights, time};
+use crate::common::{output, rights, time};
 
 /// Creates, updates, lists and archives orders.
 ///
@@ -41,7 +43,7 @@ pub enum Verb {
     Get(read::Get),
     Trace(read::Trace),
     List(list::Args),
-    Export(list::Export),
+    Export(export::Args),
     Stats(read::Stats),
     Archive(Archive),
     Erase(erase::Args),
@@ -65,12 +67,15 @@ pub struct Setup {
     /// Create the views of the archive; every setup does, except during an upgrade
     #[arg(long)]
     archived_stats: bool,
-    /// Also create three views with which `order list` needs no scan to list or count the orders of all users
+    /// Also create four views with which `order list` needs no scan to list or count the orders of all users
     #[arg(long)]
     index: bool,
     /// Also create the view products and its three tables, for `order product`
     #[arg(long)]
     products: bool,
+    /// The own fields that an erasure keeps, such as vat,address.country,items.vat_rate; '' keeps none. Replaces the earlier list
+    #[arg(long, value_name = "PATHS", value_delimiter = ',')]
+    keep: Option<Vec<String>>,
     /// Show what would be created; create nothing
     #[arg(long)]
     dry_run: bool,
@@ -188,8 +193,12 @@ impl FieldArgs {
 /// Moves an order to another status and records the step in the order's trace.
 ///
 /// Allowed transitions: awaiting_payment to paid or cancelled; paid to shipped; shipped to completed; paid, shipped or
-/// completed to refunding; refunding to refunded, or back to the status before it. Any other transition fails with exit
-/// code 3, and the error lists the allowed ones. A cancellation returns what the order's checkout has taken.
+/// completed to refunding; refunding to refunded. Any other transition fails with exit code 3, and the error lists the
+/// allowed ones; -o json then prints the current order. To reject a refund, use `trivet order update --reject-refund`.
+///
+/// A cancellation returns what the order's checkout has taken. A payment revives an order that has timed out, if its
+/// stock and its debit are still there. Any other cancelled order records the payment, so that you can refund it, and
+/// the command exits with 3.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
     after_help = "Examples:\n  trivet order transition o-9z3k paid --who till\n  trivet order transition o-9z3k refunding --note 'arrived broken' --if-version 117637120008060935"
@@ -315,7 +324,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Get(args) => read::get(args, global).await,
         Verb::Trace(args) => read::trace(args, global).await,
         Verb::List(args) => list::run(args, global).await,
-        Verb::Export(args) => list::export(args, global).await,
+        Verb::Export(args) => export::run(args, global).await,
         Verb::Stats(args) => read::stats(args, global).await,
         Verb::Archive(args) => archive(args, global).await,
         Verb::Erase(args) => erase::run(args, global).await,
@@ -336,6 +345,7 @@ async fn setup(args: Setup, global: &Global) -> Ended {
         archived_stats: args.archived_stats,
         index: args.index,
         products: args.products,
+        keep: args.keep.map(|paths| paths.iter().map(|it| it.trim().to_owned()).filter(|it| !it.is_empty()).collect()),
     };
     let made = schema::set_up(&global.connect().await?, &params).await?;
     let made: Vec<_> = made.iter().map(|(name, made)| (name.as_str(), *made)).collect();
@@ -367,6 +377,15 @@ fn with_request<T>(result: trivet_base::types::Result<T>, id: &str) -> Ended<T> 
     })
 }
 
+/// Like [`with_request`], for a change of an order. As JSON, it prints the order that has refused the change.
+fn with_refusal<T>(result: trivet_base::types::Result<T>, id: &str, global: &Global) -> Ended<T> {
+    if let Some(found) = result.as_ref().err().filter(|_| global.json()).and_then(Found::of_refusal) {
+        // A closed output must not turn the refusal into a success.
+        let _ = output::print(&(render::refused_json(&found)? + "\n"));
+    }
+    with_request(result, id)
+}
+
 async fn create(args: CreateOrCredit, global: &Global) -> Ended {
     let (new, fields) = args.order.into_order()?;
     let client = global.connect().await?;
@@ -396,7 +415,7 @@ async fn transition(args: Transition, global: &Global) -> Ended {
     let Update { order_id, request_id, who, note, if_version, if_revision, .. } = args.change.into_update(&args.order);
     let params = TransitionParams { order_id, step: Move { to: args.to, who, note, request_id }, if_version };
     let moved = connect(global).await?.transition_if(&params, if_revision).await;
-    let answer = with_request(moved, &params.step.request_id)?;
+    let answer = with_refusal(moved, &params.step.request_id, global)?;
 
     if global.json() {
         say!("{}", render::moved_json(&answer)?);

@@ -67,7 +67,7 @@ pub struct Get {
 
 /// Shows the trace of an order: every status change, with who made it and why.
 ///
-/// A second table shows its updates, such as named steps and partial refunds. As JSON, `order get` has these.
+/// A second table shows its updates, such as named steps, refunds and returned pieces. As JSON, `order get` has these.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet order trace o-9z3k")]
 pub struct Trace {
@@ -79,7 +79,8 @@ pub struct Trace {
 
 /// Shows the number and total amount of a user's orders, without cancelled and refunded ones.
 ///
-/// Archived orders count too. If orders name a currency, each currency has its own total.
+/// Archived orders count too. All refunds are shown, also those of refunded orders. If orders name a currency,
+/// each currency has its own totals.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet order stats 42 --level max-age=5s")]
 pub struct Stats {

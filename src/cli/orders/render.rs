@@ -5,8 +5,8 @@
 use serde::Serialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
-use trivet_base::types::{Answer, Header};
-use trivet_client::orders::Made;
+use trivet_base::types::{Answer, Header, Timestamp};
+use trivet_client::orders::{Amount, Made, Money, Refund, ReturnedItem};
 use trivet_client::orders::{
     Archived, Created, CurrencyTotals, Found, Listed, Moved, Order, OrderPage, Product, Step, Steps, Totals, Updated,
 };
@@ -22,6 +22,17 @@ struct OrderJson<'a> {
     order: &'a Order,
     version: String,
     revision: u32,
+    money: Money,
+    /// Unknown in the list of a user.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    refunds: Option<Vec<Refund>>,
+    /// For each item, the pieces that have come back, if any has.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    returned: Option<Vec<u32>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    late_payment: Option<Amount>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    changed_ms: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     archived: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -30,21 +41,43 @@ struct OrderJson<'a> {
     step: Option<&'a Step>,
     #[serde(skip_serializing_if = "Option::is_none")]
     repeated: Option<bool>,
-    header: Value,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    refused: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    header: Option<Value>,
 }
 
 impl<'a> OrderJson<'a> {
-    fn new(found: &'a Found, header: &Header) -> OrderJson<'a> {
+    /// What every list knows of an order.
+    fn listed(order: &'a Order, version: Timestamp, header: Option<&Header>) -> OrderJson<'a> {
         OrderJson {
-            order: &found.order,
-            version: found.version.to_string(),
-            revision: found.order.revision(),
-            archived: Some(found.archived),
+            order,
+            version: version.to_string(),
+            revision: order.revision(),
+            money: order.money(),
+            refunds: None,
+            returned: Some(order.returned()).filter(|pieces| pieces.iter().any(|count| *count > 0)),
+            late_payment: order.late_payment(),
+            changed_ms: order.changed_ms(),
+            archived: None,
             duplicate: None,
             step: None,
             repeated: None,
-            header: header_json(header),
+            refused: None,
+            header: header.map(header_json),
         }
+    }
+
+    fn whole(Found { order, version, archived }: &'a Found, header: Option<&Header>) -> OrderJson<'a> {
+        OrderJson {
+            refunds: Some(order.refunds()),
+            archived: Some(*archived),
+            ..OrderJson::listed(order, *version, header)
+        }
+    }
+
+    fn new(found: &'a Found, header: &Header) -> OrderJson<'a> {
+        OrderJson::whole(found, Some(header))
     }
 }
 
@@ -75,6 +108,11 @@ pub fn updated_json(answer: &Answer<Updated>) -> Ended<String> {
     json_text(&OrderJson { repeated: Some(answer.body.repeated), ..OrderJson::new(&answer.body.found, &answer.header) })
 }
 
+/// The order that has refused a change, as JSON.
+pub fn refused_json(found: &Found) -> Ended<String> {
+    json_text(&OrderJson { refused: Some(true), ..OrderJson::whole(found, None) })
+}
+
 /// Output of `order steps`, in the form that `--set` reads.
 pub fn steps(steps: &Steps) -> String {
     let mut lines = String::new();
@@ -91,16 +129,7 @@ pub fn steps(steps: &Steps) -> String {
 pub fn listed_json(answer: &Answer<Listed>) -> Ended<String> {
     let mut lines = String::new();
     for listed in &answer.body.orders {
-        let order_json = OrderJson {
-            order: &listed.order,
-            version: listed.version.to_string(),
-            revision: listed.order.revision(),
-            archived: None,
-            duplicate: None,
-            step: None,
-            repeated: None,
-            header: header_json(&answer.header),
-        };
+        let order_json = OrderJson::listed(&listed.order, listed.version, Some(&answer.header));
         lines.push_str(&json_text(&order_json)?);
         lines.push('\n');
     }
@@ -133,6 +162,32 @@ pub fn order_line(found: &Found) -> String {
         signed_amount(order),
         shown(&order.user_id)
     )
+}
+
+/// The money of an order, unless its amount and its status say all.
+fn notable_money(order: &Order) -> Option<String> {
+    let Money { ordered, received, total_refunded, kept, .. } = order.money();
+    let late = if order.late_payment().is_some() { " after the cancellation" } else { "" };
+    (total_refunded != Amount::default() || !late.is_empty())
+        .then(|| format!("ordered {ordered}, received {received}{late}, refunded {total_refunded}, kept {kept}"))
+}
+
+fn pieces(item: &ReturnedItem) -> String {
+    format!("{} x {}", item.quantity, item.product_id)
+}
+
+fn refund_line(Refund { at_ms, who, note, amount, returns, .. }: &Refund) -> String {
+    let mut line = format!("{amount} at {}", show_time_ms(*at_ms));
+    if !who.is_empty() {
+        line += &format!(" by {who}");
+    }
+    if !returns.is_empty() {
+        line += &format!(" for {}", Vec::from_iter(returns.iter().map(pieces)).join(", "));
+    }
+    if !note.is_empty() {
+        line += &format!(": {note}");
+    }
+    shown(&line)
 }
 
 /// The status of an order, with its named step.
@@ -171,13 +226,22 @@ pub fn order(answer: &Answer<Found>) -> String {
         row("currency", shown(&currency));
     }
 
+    let money = notable_money(order);
+    if let Some(money) = &money {
+        row("money", money.clone());
+    }
+    for (index, refund) in order.refunds().iter().enumerate() {
+        row(if index == 0 { "refunds" } else { "" }, refund_line(refund));
+    }
+
     let fields = order.own_fields();
-    for (index, item) in order.items.iter().enumerate() {
+    for (index, (item, returned)) in order.items.iter().zip(order.returned()).enumerate() {
+        let returned = if returned > 0 { format!(", {returned} returned") } else { String::new() };
         let price = item.price.map(|price| format!(" at {price}")).unwrap_or_default();
         let own = Some(fields.of_item(index)).filter(|own| !own.is_empty());
         let own = own.map(|own| format!(" {}", shown(&own.to_string()))).unwrap_or_default();
         let name = if index == 0 { "items" } else { "" };
-        row(name, format!("{} x {}{price}{own}", item.quantity, shown(&item.product_id)));
+        row(name, format!("{} x {}{price}{returned}{own}", item.quantity, shown(&item.product_id)));
     }
 
     row("key", shown(&order.business_key));
@@ -187,6 +251,10 @@ pub fn order(answer: &Answer<Found>) -> String {
     row("created", show_time_ms(order.created_ms));
     let step = if order.trace.is_empty() { String::new() } else { format!(", step {}", order.trace.len()) };
     row("updated", format!("{}{step}", show_time_ms(order.updated_ms)));
+    let has_other_changes = !order.changes().is_empty() || order.is_erased();
+    if let Some(changed_ms) = order.changed_ms().filter(|_| has_other_changes) {
+        row("changed", show_time_ms(changed_ms));
+    }
     row("version", format!("{version}, {}", age(&answer.header)));
     table.render()
 }
@@ -204,7 +272,11 @@ pub fn trace(order: &Order) -> String {
             shown(&step.request_id),
         ]);
     }
-    if order.changes().is_empty() { table.render() } else { format!("{}\n{}", table.render(), changes(order)) }
+
+    let mut parts = vec![table.render()];
+    parts.extend((!order.changes().is_empty()).then(|| changes(order)));
+    parts.extend(notable_money(order).map(|money| money + "\n"));
+    parts.join("\n")
 }
 
 fn changes(order: &Order) -> String {
@@ -212,10 +284,13 @@ fn changes(order: &Order) -> String {
     for change in order.changes() {
         let user = change.user_id.map(|user_id| format!("user {user_id}"));
         let jobs = change.jobs.iter().map(|job| format!("job {job}"));
+        let rejection = change.rejects_refund.then(|| "refund rejected".to_owned());
+        let late = change.late_payment.map(|amount| format!("late payment of {amount}"));
+        let refund = change.refund.iter().map(Amount::to_string).chain(change.returns.iter().map(pieces));
         let cells = [
             show_time_ms(change.at_ms),
-            Vec::from_iter(change.to.into_iter().chain(user).chain(jobs)).join(", "),
-            change.refund.map(|refund| refund.to_string()).unwrap_or_default(),
+            Vec::from_iter(change.to.into_iter().chain(rejection).chain(late).chain(user).chain(jobs)).join(", "),
+            Vec::from_iter(refund).join(", "),
             if change.fields.is_empty() { String::new() } else { change.fields.to_string() },
             change.who,
             change.note,
@@ -268,12 +343,22 @@ pub fn page(answer: &Answer<OrderPage>) -> String {
 pub fn stats_json(answer: &Answer<Totals>) -> Value {
     let stats = &answer.body.stats;
     let currencies = answer.body.currencies.iter().map(|totals| {
-        let CurrencyTotals { currency, orders, spent, credited, net, .. } = totals;
-        json!({"currency": currency, "orders": orders, "spent": spent, "credited": credited, "net": net})
+        let CurrencyTotals { currency, orders, spent, credited, net, total_refunded, ordered, .. } = totals;
+        json!({
+            "currency": currency,
+            "orders": orders,
+            "ordered": ordered,
+            "total_refunded": total_refunded,
+            "spent": spent,
+            "credited": credited,
+            "net": net,
+        })
     });
     json!({
         "user_id": stats.user_id,
         "orders": stats.orders,
+        "ordered": answer.body.ordered(),
+        "total_refunded": answer.body.total_refunded,
         "spent": stats.spent,
         "credited": answer.body.credited,
         "net": answer.body.net(),
@@ -294,18 +379,29 @@ pub fn stats(answer: &Answer<Totals>) -> String {
     table.row(vec!["user".to_owned(), shown(&stats.user_id)]);
     table.row(vec!["orders".to_owned(), stats.orders.to_string()]);
 
-    let mut sums = |currency: Option<&str>, spent: &str, credited_and_net: Option<(&str, &str)>| {
-        table.row(vec!["spent".to_owned(), in_currency(spent, currency)]);
-        if let Some((credited, net)) = credited_and_net.filter(|(_, net)| *net != spent) {
-            table.row(vec!["credited".to_owned(), in_currency(credited, currency)]);
-            table.row(vec!["net".to_owned(), in_currency(net, currency)]);
+    // Each pair is shown only if it makes a difference.
+    let mut sums = |currency, spent: &str, before: Option<(&str, &str)>, after: Option<(&str, &str)>| {
+        let mut row = |name: &str, sum: &str| table.row(vec![name.to_owned(), in_currency(sum, currency)]);
+        if let Some((ordered, refunded)) = before.filter(|(ordered, _)| *ordered != spent) {
+            row("ordered", ordered);
+            row("refunded", refunded);
+        }
+        row("spent", spent);
+        if let Some((credited, net)) = after.filter(|(_, net)| *net != spent) {
+            row("credited", credited);
+            row("net", net);
         }
     };
-    for totals in &answer.body.currencies {
-        sums(totals.currency.as_deref(), &totals.spent, Some((&totals.credited, &totals.net)));
+    let totals = &answer.body;
+    for CurrencyTotals { currency, spent, credited, net, total_refunded, ordered, .. } in &totals.currencies {
+        // A node of the previous release sends no refunds.
+        let before = (!ordered.is_empty()).then_some((ordered.as_str(), total_refunded.as_str()));
+        sums(currency.as_deref(), spent, before, Some((credited, net)));
     }
-    if answer.body.currencies.is_empty() {
-        sums(None, &stats.spent, answer.body.credited.as_deref().zip(answer.body.net().as_deref()));
+    if totals.currencies.is_empty() {
+        let (ordered, net) = (totals.ordered(), totals.net());
+        let before = ordered.as_deref().zip(totals.total_refunded.as_deref());
+        sums(None, &stats.spent, before, totals.credited.as_deref().zip(net.as_deref()));
     }
 
     table.row(vec!["first".to_owned(), moment(stats.first_ms)]);
@@ -411,8 +507,8 @@ pub fn set_up(made: &[(&str, Made)]) -> String {
 mod tests {
     use std::time::Duration;
 
-    use trivet_base::types::{ClusterId, Epoch, NodeId, Role, ShardId, Timestamp};
-    use trivet_client::orders::{Amount, Item, ListedOrder, OwnFields, Status, UserStats};
+    use trivet_base::types::{ClusterId, Epoch, NodeId, Role, ShardId};
+    use trivet_client::orders::{Item, ListedOrder, OwnFields, Status, UserStats};
 
     use super::*;
 
@@ -461,6 +557,24 @@ mod tests {
             fields: OwnFields::default(),
         };
         Found { order, version: Timestamp::from_millis(AT_MS + 5_000), archived: false }
+    }
+
+    /// The order after a refund for one piece.
+    fn refunded() -> Found {
+        let at_ms = AT_MS + 9_000;
+        let change = json!({
+            "at_ms": at_ms, "who": "desk", "note": "dented", "request_id": "r-9", "refund": 6.25,
+            "returns": [{"product_id": "p-1", "quantity": 1}],
+        });
+        let fields = json!({"trivet_refunded": 6.25, "trivet_returned": {"p-1": 1}, "trivet_changes": [change]});
+
+        let mut order = Order { amount: Amount::parse("6.25").expect("an amount"), ..found().order };
+        fields
+            .as_object()
+            .expect("an object")
+            .iter()
+            .for_each(|(name, value)| order.fields.set(name, value).expect("set"));
+        Found::live(order, Timestamp::from_millis(at_ms))
     }
 
     #[test]
@@ -525,6 +639,12 @@ mod tests {
         let made = [("orders", Made::Created), ("order_keys", Made::Present), ("orders_by_user", Made::Missing)];
         say(&set_up(&made));
         say(&set_up_json(&made).to_string());
+
+        let refunded = refunded();
+        say(&order(&answer(refunded.clone())));
+        say(&trace(&refunded.order));
+        say(&order_line(&refunded));
+        say(&refused_json(&refunded).expect("JSON"));
         crate::golden!("golden/orders.txt", &said);
     }
 }

@@ -12,13 +12,14 @@ use crate::common::global::Global;
 /// Maximum size of a file with steps.
 const STEPS_FILE_BYTES_MAX: usize = 1 << 20;
 
-/// Moves an order to a named step or another user, refunds a part of it, sets own fields, or puts a job.
+/// Moves an order to a named step or another user, refunds money, takes items back, sets own fields, or puts a job.
 ///
 /// All given changes are made together or not at all, and once for each request id. A null in --fields removes its
-/// field. If the order does not allow the step or the refund, the command exits with 3.
+/// field. If the order does not allow the step or the refund, the command exits with 3; -o json then prints the
+/// current order.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  trivet order update o-9z3k --to packed\n  trivet order update o-9z3k --to shipped --field tracking=JD0146\n  trivet order update o-9z3k --refund 2.50 --request return-81\n  trivet order update o-9z3k --to paid --job pack --job mails/paid=ana@example.org"
+    after_help = "Examples:\n  trivet order update o-9z3k --to packed\n  trivet order update o-9z3k --to shipped --field tracking=JD0146\n  trivet order update o-9z3k --refund 2.50 --request return-81\n  trivet order update o-9z3k --refund 12.50 --return p-1:2\n  trivet order update o-9z3k --reject-refund --note 'worn'\n  trivet order update o-9z3k --to paid --job pack --job mails/paid=ana@example.org"
 )]
 pub struct Args {
     /// Id of the order
@@ -26,9 +27,15 @@ pub struct Args {
     /// Move the order to this status, or to this step of `trivet order steps`
     #[arg(long, value_name = "STEP")]
     to: Option<String>,
-    /// Refund this part of the order's amount
+    /// Refund this part of the order's amount; if nothing is left, the order becomes refunded
     #[arg(long, value_name = "AMOUNT", value_parser = super::parse_amount, allow_negative_numbers = true)]
     refund: Option<Amount>,
+    /// Take pieces off the order [default: 1], and return those of its checkout to the stock; may be repeated
+    #[arg(long = "return", value_name = "PRODUCT[:QUANTITY]", value_parser = parse_return)]
+    returns: Vec<(String, u32)>,
+    /// Reject the refund in progress, so that the order gets its former status again
+    #[arg(long)]
+    reject_refund: bool,
     /// Move the order to this user, such as the account that a guest has opened
     #[arg(long, value_name = "USER")]
     user: Option<String>,
@@ -60,10 +67,13 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let mut update = args.change.into_update(&args.order).setting(args.fields.into_fields()?);
     update.to = args.to;
     update.refund = args.refund;
+    update.rejects_refund = args.reject_refund;
     update.user_id = args.user;
     update.jobs = args.jobs.iter().map(|text| parse_job(text)).collect();
+    let update = args.returns.iter().fold(update, |update, (product, quantity)| update.returning(product, *quantity));
 
-    let answer = super::with_request(super::connect(global).await?.update(&update).await, &update.request_id)?;
+    let updated = super::connect(global).await?.update(&update).await;
+    let answer = super::with_refusal(updated, &update.request_id, global)?;
     if global.json() {
         say!("{}", render::updated_json(&answer)?);
     } else {
@@ -71,6 +81,14 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         say!("{label} {}", render::order_line(&answer.body.found));
     }
     Ok(Exit::Ok)
+}
+
+/// The quantity follows the last colon, because the id of an imported product can have colons too.
+fn parse_return(text: &str) -> Result<(String, u32), String> {
+    let (product, quantity) = text.rsplit_once(':').unwrap_or((text, "1"));
+    let quantity = quantity.parse().ok().filter(|pieces| *pieces > 0);
+    let quantity = quantity.ok_or("write a product and a number of pieces above 0, such as p-1:2")?;
+    Ok((product.to_owned(), quantity))
 }
 
 fn parse_job(text: &str) -> UpdateJob {
@@ -112,6 +130,16 @@ mod tests {
     use trivet_client::orders::Status;
 
     use super::*;
+
+    #[test]
+    fn the_quantity_of_a_return_is_optional_and_follows_the_last_colon() {
+        for (text, product, quantity) in [("tea", "tea", 1), ("tea:3", "tea", 3), ("sku:7:2", "sku:7", 2)] {
+            assert_eq!(parse_return(text), Ok((product.to_owned(), quantity)));
+        }
+        for wrong in ["tea:", "tea:0", "tea:-1", "tea:2:6.25"] {
+            assert!(parse_return(wrong).is_err(), "{wrong}");
+        }
+    }
 
     #[test]
     fn printed_steps_can_be_set_again_and_mistyped_ones_are_refused() {

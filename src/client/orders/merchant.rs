@@ -1,7 +1,7 @@
 //! The calls that concern many orders.
 
 use bytes::Bytes;
-use trivet_base::types::{Answer, Result};
+use trivet_base::types::{Answer, Level, Reason, Result};
 use trivet_wire::orders::*;
 use trivet_wire::proto::orders::v1;
 
@@ -14,11 +14,13 @@ impl Orders {
     /// Errors: `INVALID_REQUEST`; `INVALID_CURSOR` if the token belongs to another request; `PRECONDITION_FAILED` if the
     /// shop has too many orders for a scan, or if a selected row is not a valid order.
     pub async fn page(&self, params: &PageParams) -> Result<Answer<OrderPage>> {
+        self.check_selection(&params.selection).await?;
         self.ask(v1::ListOrdersRequest { level: self.level(params.level), ..params.into() }, None).await
     }
 
     /// Returns the number of selected orders. Without the [index](SetUp::index), it scans the table.
     pub async fn count(&self, selection: &Selection) -> Result<Answer<u64>> {
+        self.check_selection(selection).await?;
         let mut request = v1::CountOrdersRequest { selection: Some(with_archive(selection)), page_token: Bytes::new() };
         loop {
             match self.ask(request.clone(), None).await? {
@@ -34,8 +36,17 @@ impl Orders {
     /// Errors: `INVALID_REQUEST`; `INVALID_CURSOR` if the token belongs to another request; `PRECONDITION_FAILED` if a
     /// selected row is not a valid order.
     pub async fn export(&self, selection: &Selection, page_token: Option<&Bytes>) -> Result<Answer<OrderPage>> {
+        self.check_selection(selection).await?;
         let page_token = page_token.cloned().unwrap_or_default();
         self.ask(v1::ExportOrdersRequest { selection: Some(with_archive(selection)), page_token }, None).await
+    }
+
+    /// A node of the previous release would overlook these parts of a selection, and return more orders.
+    async fn check_selection(&self, selection: &Selection) -> Result<()> {
+        if selection.step.is_none() && selection.filter.is_empty() && selection.changed_since_ms.is_none() {
+            return Ok(());
+        }
+        self.require(Level::ORDER_BOOKS, "selections by a step, a filter or the time of a change").await
     }
 
     /// Archives closed orders, up to the limits of one call. If the call fails, orders that it has already archived
@@ -47,25 +58,40 @@ impl Orders {
         self.ask(v1::ArchiveRequest::from(params), None).await
     }
 
-    /// Removes the own fields and notes of a user's orders, and replaces the user's id with a random one. Amounts, items
-    /// and business keys stay. After an error, repeat the call: the remaining orders then get another random id.
+    /// Removes the notes and own fields of a user's orders, except the [kept](SetUp::keep) ones. It replaces the user's id
+    /// with a random one, and the business keys with digests. After an error, repeat the call: the remaining orders then get
+    /// another random id.
+    ///
+    /// Errors: `PRECONDITION_FAILED` if an order is open, or if it has own fields and the shop has not said which stay.
     ///
     /// It needs the right `schema` on `orders`, and `read` and `write` on that table, `order_keys` and `orders_archive`.
     pub async fn erase(&self, params: &EraseParams) -> Result<Answer<Erased>> {
+        // A node of the previous release would remove the kept fields.
+        self.require(Level::ORDER_BOOKS, "erasures").await?;
         let mut params = params.clone();
         let mut all = Erased::default();
         loop {
             let Answer { header, body: part }: Answer<Erased> =
                 self.ask(v1::EraseUserRequest::from(&params), None).await?;
-            all.order_ids.extend(part.order_ids);
-            all.open += part.open;
-            all.new_user_id = part.new_user_id;
-
-            params.page_token = part.page_token;
+            all.add(part);
+            params.page_token.clone_from(&all.page_token);
             if params.page_token.is_none() {
                 return Ok(Answer { header, body: all });
             }
         }
+    }
+
+    /// Repeats the cluster's erasures after its orders have gone back in time. Returns the number of orders that had their
+    /// customers again.
+    #[doc(hidden)]
+    pub async fn erase_again(&self) -> Result<usize> {
+        // A table `orders` of the user's own has no shop.
+        let admin = self.client.admin();
+        let lacks_keys = admin.table(tables::ORDER_KEYS).await.is_err_and(|error| error.reason == Reason::UnknownTable);
+        if lacks_keys || self.client.level() < Level::ORDER_BOOKS {
+            return Ok(0);
+        }
+        Ok(self.erase(&EraseParams::again()).await?.body.order_ids.len())
     }
 
     /// Imports orders from JSON documents, and reserves their business keys. Returns one result for each document.

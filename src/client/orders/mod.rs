@@ -17,7 +17,7 @@ mod writes;
 use std::time::Duration;
 
 use prost::Message;
-use trivet_base::types::{Answer, Class, Error, ReadLevel, Result};
+use trivet_base::types::{Answer, Class, Error, Level, ReadLevel, Result};
 use trivet_wire::decode_header;
 pub use trivet_wire::orders::*;
 use trivet_wire::proto::orders::v1;
@@ -108,6 +108,9 @@ impl Orders {
     ///
     /// Errors: `TABLE_EXISTS` if a table or view of your own has one of the names; those of creating a table or view.
     pub async fn set_up(&self, options: &SetUp) -> Result<Vec<(String, Made)>> {
+        if options.keep.is_some() {
+            self.require(Level::ORDER_BOOKS, "kept fields").await?;
+        }
         let patient = self.within(self.client.admin_deadline());
         let response = patient.call(v1::SetUpRequest::from(options), None).await?;
         if !options.dry_run {
@@ -147,6 +150,14 @@ impl Orders {
         Answer<T>: TryFrom<Q::Response, Error = Error>,
     {
         self.call(request, place).await?.try_into()
+    }
+
+    /// Refuses a feature unless the cluster has this level. The map may have missed an upgrade.
+    async fn require(&self, needed: Level, feature: &str) -> Result<()> {
+        if self.client.level() < needed {
+            self.client.finds_level_above(self.client.level()).await;
+        }
+        self.client.level().require(needed, feature)
     }
 
     /// The level of a read, with the bound of this handle.

@@ -59,7 +59,9 @@ impl Orders {
     }
 
     /// Changes the status of an order. If the outcome is unknown, repeat the call with the same request id.
-    /// A cancellation also returns what the order's checkout has taken.
+    /// A cancellation also returns what the order's checkout has taken. A payment revives an order that has timed out, if
+    /// its stock and its debit are still there. Any other cancelled order records the payment, and the call fails.
+    /// [`Found::of_refusal`] gives the order that has refused a change.
     ///
     /// Errors: `INVALID_REQUEST`; `UNKNOWN_DOCUMENT`; `PRECONDITION_FAILED` if the current status does not allow the
     /// step, the order's version differs from `if_version`, or the order is archived; `REQUEST_MISMATCH` if the request
@@ -75,13 +77,23 @@ impl Orders {
         self.ask(request, leader_of(ORDERS, params.order_id.as_bytes())).await
     }
 
-    /// Moves an order to a status, a named step or another user, refunds a part of it, sets own fields, and puts jobs,
-    /// together or not at all. If the outcome is unknown, repeat the call with the same request id.
+    /// Moves an order to a status, a named step or another user, refunds money, takes items back, rejects a refund, sets
+    /// own fields, and puts jobs, together or not at all. If the outcome is unknown, repeat the call with the same request id.
     ///
-    /// Errors: those of [`Orders::transition`]; `PRECONDITION_FAILED` also if the order is not paid, its amount is less
-    /// than the refund, or a queue knows the key of a job.
+    /// Errors: those of [`Orders::transition`]; `PRECONDITION_FAILED` also if the order is not paid, it has less
+    /// money or fewer pieces left than the refund names, or a queue knows the key of a job.
     pub async fn update(&self, params: &Update) -> Result<Answer<Updated>> {
         params.fields.check_items(0)?;
+        // A node of the previous release would refund the money, and overlook the items.
+        if !params.returns.is_empty() {
+            self.require(Level::ORDER_BOOKS, "returned items").await?;
+        }
+        // It refuses a bare rejection, but would make the other changes of one.
+        let has_extras = !params.fields.is_empty() || !params.jobs.is_empty() || params.user_id.is_some();
+        let is_bare = params.to.is_none() && params.refund.is_none() && !has_extras;
+        if params.rejects_refund && !is_bare {
+            self.require(Level::ORDER_BOOKS, "rejections with further changes").await?;
+        }
         self.ask(v1::UpdateOrderRequest::from(params), leader_of(ORDERS, params.order_id.as_bytes())).await
     }
 

@@ -157,6 +157,7 @@ impl Comparison {
         let step = move |expected: &mut E| {
             let Some(SourceRow { key, version, visible }) = rows.next() else { return Ok(false) };
             let Some(value) = version.value.as_deref() else { return Ok(true) };
+            let value = &*projector.document_in(reading.source, value, version.timestamp);
             let owner = |tag: &[u8]| {
                 let encoded = layout.encode(&[b"{", tag, b"}"].concat());
                 let reader = reading.readers.iter().find(|reader| reader.keys.contains(&encoded))?;

@@ -5,12 +5,14 @@
 //! position. A bad document is one that the definition of the view cannot use. It counts as absent, or the view stops
 //! at it (`bad_documents`).
 
+use std::borrow::Cow;
+
 use bytes::Bytes;
 use trivet_base::keyspace::KeyRange;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::timeout_at;
 use trivet_base::types::{Error, Position, ReadLevel, Reason, Result, Step, Timestamp};
-use trivet_projection::{Effect, coalesce};
+use trivet_projection::{Effect, Projector, coalesce};
 use trivet_shard::{FollowRequest, PageRequest};
 use trivet_storage::changes::PageLimits;
 use trivet_storage::mvcc::Version;
@@ -54,9 +56,15 @@ impl ChangedRow {
 
 /// The document that a view sees in a version. `None` for a deletion, and for a value that expires at or before
 /// `expiring_after`, because no deletion would report its expiry.
-pub(super) fn document(version: Option<&Version>, expiring_after: Timestamp) -> Option<&[u8]> {
+fn document<'a>(
+    projector: &Projector,
+    source: usize,
+    version: Option<&'a Version>,
+    expiring_after: Timestamp,
+) -> Option<Cow<'a, [u8]>> {
     let is_seen = |expires_ms: u64| expires_ms > expiring_after.millis();
-    version.filter(|version| version.expires_ms.is_none_or(is_seen)).and_then(|version| version.value.as_deref())
+    let seen = version.filter(|version| version.expires_ms.is_none_or(is_seen))?;
+    Some(projector.document_in(source, seen.value.as_deref()?, seen.timestamp))
 }
 
 impl ViewWorker {
@@ -197,20 +205,20 @@ impl ViewWorker {
             };
 
             let key = layout.decode(&change.key)?;
-            let before = document(change.before.as_ref(), expiring_after);
-            let after = document(change.after.as_ref(), expiring_after);
-            let mut projected = projector.effects(source, &key, before, after);
+            let before = document(&projector, source, change.before.as_ref(), expiring_after);
+            let after = document(&projector, source, change.after.as_ref(), expiring_after);
+            let mut projected = projector.effects(source, &key, before.as_deref(), after.as_deref());
             if planted::is(Bug::SkippedViewEvent)
-                && let Some(after) = after
+                && let Some(after) = &after
             {
                 faults::forget_former_partition(&projector, source, &key, after, &mut projected.effects);
             }
 
-            if let (Some(why), Some(version)) = (projected.bad, change.after) {
+            if let (Some(why), Some(version)) = (projected.bad, &change.after) {
                 tracing::debug!(view = name, why, "a document is bad for a view");
                 if stops {
                     let bad = BadDocument { source: table, key: key.to_vec(), why };
-                    page.bad.push((change.key, version.timestamp, bad));
+                    page.bad.push((change.key.clone(), version.timestamp, bad));
                 } else {
                     skipped += 1;
                 }

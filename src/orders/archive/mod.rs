@@ -73,8 +73,11 @@ fn read_with_document(value: &[u8]) -> Result<(Found, &[u8])> {
 /// The order in a row of `orders` or of the archive, with its document.
 pub fn found_in<'a>(table: &str, value: &'a [u8], version: Timestamp) -> Result<(Found, &'a [u8])> {
     match table {
-        ORDERS_ARCHIVE => read_with_document(value),
-        _ => Ok((Found { order: document::decode(ORDERS, value)?, version, archived: false }, value)),
+        ORDERS_ARCHIVE => {
+            let (found, json) = read_with_document(value)?;
+            Ok((Found { order: found.order.written_at(version), ..found }, json))
+        }
+        _ => Ok((Found::live(document::decode(ORDERS, value)?, version), value)),
     }
 }
 
@@ -155,8 +158,7 @@ impl Shop {
     }
 
     fn is_due(&self, order: &Order, older_than: Duration) -> bool {
-        order.status.is_closed()
-            && Duration::from_millis(self.now_ms().saturating_sub(order.changed_ms())) >= older_than
+        order.is_closed() && Duration::from_millis(self.now_ms().saturating_sub(order.last_record_ms())) >= older_than
     }
 
     async fn archive_one(&self, row: Row, order: Order, dry_run: bool) -> Result<ArchiveOutcome> {

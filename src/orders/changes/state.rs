@@ -9,6 +9,8 @@
 //!                                        │
 //!                                        └──▶ back to the status before (the refund is rejected)
 //! ```
+//!
+//! `payments` and `refunds` add the ways that depend on the order's money.
 
 use trivet_base::types::{Error, Reason, Result};
 use trivet_wire::orders::Status;
@@ -21,7 +23,7 @@ pub enum Way {
     Forward,
     /// Towards a cancellation or a refund.
     Reverse,
-    /// From `refunding` back to the status in which the refund was requested, and to no other.
+    /// From `refunding` back to the status in which the refund was requested. Only a rejection goes this way.
     Back,
 }
 
@@ -54,15 +56,21 @@ pub(crate) fn skips_a_status(from: Status, to: Status) -> bool {
     matches!((from, to), (AwaitingPayment, Shipped | Completed) | (Paid, Completed))
 }
 
+/// The statuses that a plain move can lead to. A late message about a payment or a parcel must not end a refund.
+pub fn onward(from: Status) -> impl Iterator<Item = Status> {
+    EDGES.into_iter().filter(move |&(start, _, way)| start == from && way != Way::Back).map(|(_, end, _)| end)
+}
+
 /// Rejects a transition that is not allowed. The error lists the allowed ones.
-pub fn check(from: Status, origin: Option<Status>, to: Status) -> Result<()> {
-    if allowed(from, origin).any(|status| status == to) {
+pub fn check(from: Status, to: Status) -> Result<()> {
+    if onward(from).any(|status| status == to) {
         return Ok(());
     }
 
-    let next = match allowed(from, origin).count() {
-        0 => format!("{from} is final"),
-        _ => format!("from {from} it can go to {}", listed(allowed(from, origin))),
+    let next = match from {
+        Cancelled | Refunded => format!("{from} is final"),
+        Refunding => format!("from {from} it can go to {Refunded}, or you can reject the refund"),
+        _ => format!("from {from} it can go to {}", listed(onward(from))),
     };
     Err(Error::new(Reason::PreconditionFailed, format!("the order is {from} and cannot become {to}: {next}")))
 }
@@ -97,15 +105,15 @@ mod tests {
 
     #[test]
     fn errors_for_forbidden_order_transitions_list_the_allowed_statuses() {
-        let refused = |from, origin, to| check(from, origin, to).expect_err("forbidden").to_string();
+        let refused = |from, to| check(from, to).expect_err("forbidden").to_string();
         assert_eq!(
-            refused(Paid, None, Completed),
+            refused(Paid, Completed),
             "PRECONDITION_FAILED: the order is paid and cannot become completed: from paid it can go to shipped, \
              refunding"
         );
-        assert!(refused(Refunding, Some(Paid), Shipped).ends_with("from refunding it can go to refunded, paid"));
-        assert!(refused(Cancelled, None, Paid).ends_with("cancelled is final"));
-        assert!(refused(Paid, None, Paid).contains("is paid and cannot become paid"));
+        assert!(refused(Refunding, Paid).ends_with("it can go to refunded, or you can reject the refund"));
+        assert!(refused(Cancelled, Paid).ends_with("cancelled is final"));
+        assert!(refused(Paid, Paid).contains("is paid and cannot become paid"));
     }
 
     #[test]

@@ -115,13 +115,14 @@ pub(crate) fn check_move(steps: &Steps, order: &Order, to: &str) -> Result<Statu
         let text = format!("{to} is no status or step: use one of {known}, or define it with `trivet order steps`");
         return Err(Error::invalid(text));
     };
+    if status == Status::Refunding && order.status == Status::Cancelled && !order.is_closed() {
+        return Ok(status);
+    }
     if !steps.0.contains_key(to) {
-        return state::check(order.status, order.refund_origin(), status).map(|()| status);
+        return state::check(order.status, status).map(|()| status);
     }
 
-    // An order whose step the shop has removed continues from its status.
-    let step = order.step().filter(|step| status_of(steps, step) == Some(order.status));
-    let from = step.as_deref().unwrap_or(order.status.as_str());
+    let from = &place_of(steps, order);
     if allows(steps, order, from, to) {
         return Ok(status);
     }
@@ -134,17 +135,23 @@ pub(crate) fn check_move(steps: &Steps, order: &Order, to: &str) -> Result<Statu
     Err(Error::new(Reason::PreconditionFailed, format!("the order is {from} and cannot become {to}: {advice}")))
 }
 
+/// The place of an order. One whose step the shop has removed continues from its status.
+pub(crate) fn place_of(steps: &Steps, order: &Order) -> String {
+    let step = order.step().filter(|step| status_of(steps, step) == Some(order.status));
+    step.unwrap_or_else(|| order.status.to_string())
+}
+
 fn allows(steps: &Steps, order: &Order, from: &str, to: &str) -> bool {
     let Some(status) = status_of(steps, to) else { return false };
     let may_skip = steps.0.contains_key(to) && state::skips_a_status(order.status, status);
-    let is_edge = may_skip || state::allowed(order.status, order.refund_origin()).any(|next| next == status);
-    let is_listed = steps.0.get(to).is_none_or(|rule| rule.after.contains(from));
-    let is_rejection = order.status == Status::Refunding && status != Status::Refunded;
-    match Status::named(to) {
-        // A refund can always be rejected.
-        Some(_) => is_edge && (is_listed || is_rejection),
-        None => is_listed && (is_edge || status == order.status),
-    }
+    let is_edge = match Status::named(to) {
+        Some(_) => state::onward(order.status).any(|next| next == status),
+        // A step that follows `refunding` by name is the shop's own way to reject a refund.
+        None => {
+            status == order.status || state::allowed(order.status, order.refund_origin()).any(|next| next == status)
+        }
+    };
+    (may_skip || is_edge) && steps.0.get(to).is_none_or(|rule| rule.after.contains(from))
 }
 
 /// The rules in a row, or none.

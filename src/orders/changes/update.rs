@@ -3,11 +3,12 @@
 use serde_json::value::RawValue;
 use trivet_base::types::{Error, Reason, Result};
 use trivet_client::queue::NewJob;
-use trivet_wire::orders::own_fields::{CHANGES_FIELD, REFUNDED_FIELD};
+use trivet_wire::orders::own_fields::CHANGES_FIELD;
 use trivet_wire::orders::tables::ORDERS;
-use trivet_wire::orders::{Amount, Change, Found, Move, Order, Status, Step, Steps, Update, UpdateJob};
+use trivet_wire::orders::{Change, Found, Move, Order, Status, Step, Steps, Update, UpdateJob};
 
-use crate::changes::{steps, stock};
+use crate::changes::stock::StockState;
+use crate::changes::{payments, refunds, steps, stock};
 use crate::rows::document;
 
 /// Maximum number of refund requests for one order. It limits the length of the trace but never blocks an order: a
@@ -15,6 +16,14 @@ use crate::rows::document;
 pub const REFUNDS_MAX: usize = 16;
 /// Maximum number of bytes of the recorded changes of one order. A change without note and fields has about 100.
 pub const CHANGES_BYTES_MAX: usize = 256 << 10;
+
+/// What a change depends on, besides its request and its order.
+pub(crate) struct ChangeContext<'a> {
+    pub steps: &'a Steps,
+    /// The caller that the request id belongs to, if any.
+    pub owner: Option<&'a str>,
+    pub now_ms: u64,
+}
 
 /// Refuses the request if the order is not in the state that the caller has read.
 pub(crate) fn check_conditions(request: &Update, Found { order, version, .. }: &Found) -> Result<()> {
@@ -44,7 +53,16 @@ pub(crate) fn made_change(request: &Update, change: &Change) -> bool {
     (&request.who, &request.note, &request.to, request.refund) == (&change.who, &change.note, &change.to, change.refund)
         && request.fields.has_content(&change.fields)
         && request.user_id == change.user_id
+        && (&request.returns, request.rejects_refund) == (&change.returns, change.rejects_refund)
         && request.jobs.iter().map(UpdateJob::label).eq(change.jobs.iter().cloned())
+}
+
+/// Whether this can be a repeat of a request of an erased order, which has lost its notes, fields and user ids.
+pub(crate) fn made_before_erasure(request: &Update, change: Option<&Change>, step: Option<&Step>) -> bool {
+    match change {
+        Some(change) => (&request.to, request.refund, &request.returns) == (&change.to, change.refund, &change.returns),
+        None => step.is_some_and(|step| plain_status(request) == Some(step.to)),
+    }
 }
 
 fn as_move(request: &Update, to: Status) -> Move {
@@ -52,38 +70,38 @@ fn as_move(request: &Update, to: Status) -> Move {
 }
 
 /// Returns the order after this request, or an error if the order does not allow it.
-pub(crate) fn applied(
-    request: &Update,
-    order: &Order,
-    steps: &Steps,
-    owner: Option<&str>,
-    now_ms: u64,
-) -> Result<Order> {
-    let Some(to) = plain_status(request) else { return recorded(request, order, steps, owner, now_ms) };
-    let at_ms = order.changes().last().map_or(now_ms, |last| now_ms.max(last.at_ms));
-    moved(request, order, steps, to.as_str(), at_ms)
-}
+pub(crate) fn applied(request: &Update, order: &Order, context: &ChangeContext<'_>) -> Result<Order> {
+    let steps = context.steps;
+    if let Some(to) = plain_status(request) {
+        let at_ms = order.changes().last().map_or(context.now_ms, |last| context.now_ms.max(last.at_ms));
+        return entered(request, order, steps, to.as_str(), status_after(request, order, steps)?, at_ms);
+    }
 
-fn recorded(request: &Update, order: &Order, steps: &Steps, owner: Option<&str>, now_ms: u64) -> Result<Order> {
-    let at_ms = now_ms.max(order.changed_ms());
+    let mut change = change_of(request, order, context);
     let mut next = order.clone();
     if let Some(part) = request.refund {
-        refund_part(&mut next, part)?;
+        refunds::refund_part(&mut next, part)?;
     }
-    if let Some(to) = &request.to {
-        next = moved(request, &next, steps, to, at_ms)?;
+    if !request.returns.is_empty() {
+        refunds::take_back(&mut next, &request.returns)?;
+    }
+
+    if request.to.is_some() || request.rejects_refund {
+        let status = status_after(request, &next, steps)?;
+        if let Some((place, _)) = request.to.as_deref().zip(request.refund) {
+            refunds::check_move_beside(&next, place, status)?;
+        }
+        next = entered(request, &next, steps, request.to.as_deref().unwrap_or(status.as_str()), status, change.at_ms)?;
+    } else if request.refund.is_some() && refunds::closes(&next, steps) {
+        next = entered(request, &next, steps, Status::Refunded.as_str(), Status::Refunded, change.at_ms)?;
     }
     next.fields.merge(&request.fields)?;
 
-    let mut change = Change::default();
-    change.at_ms = at_ms.max(next.updated_ms);
-    change.who.clone_from(&request.who);
-    change.note.clone_from(&request.note);
-    change.request_id.clone_from(&request.request_id);
-    change.request_owner = owner.map(str::to_owned);
-
+    change.at_ms = change.at_ms.max(next.updated_ms);
     change.to.clone_from(&request.to);
     change.refund = request.refund;
+    change.returns.clone_from(&request.returns);
+    change.rejects_refund = request.rejects_refund;
     change.fields.clone_from(&request.fields);
     change.jobs = request.jobs.iter().map(UpdateJob::label).collect();
     change.user_id.clone_from(&request.user_id);
@@ -92,18 +110,51 @@ fn recorded(request: &Update, order: &Order, steps: &Steps, owner: Option<&str>,
     Ok(next)
 }
 
-fn moved(request: &Update, order: &Order, steps: &Steps, to: &str, at_ms: u64) -> Result<Order> {
-    let status = steps::check_move(steps, order, to)?;
+/// The record of a request, as yet without its effects.
+pub(crate) fn change_of(request: &Update, order: &Order, context: &ChangeContext<'_>) -> Change {
+    let mut change = Change::default();
+    change.at_ms = context.now_ms.max(order.last_record_ms());
+    change.who.clone_from(&request.who);
+    change.note.clone_from(&request.note);
+    change.request_id.clone_from(&request.request_id);
+    change.request_owner = context.owner.map(str::to_owned);
+    change
+}
+
+/// Checks that an order can move as a request says, and returns its next status.
+fn status_after(request: &Update, order: &Order, steps: &Steps) -> Result<Status> {
+    if request.rejects_refund {
+        return refunds::status_after_rejection(order, request.to.as_deref());
+    }
+    if payments::is_late(request, order, steps) && payments::can_revive(order) {
+        return Ok(Status::Paid);
+    }
+
+    let status = steps::check_move(steps, order, request.to.as_deref().expect("the request names a place"))?;
+    if order.status == Status::Paid && matches!(status, Status::Shipped | Status::Completed) {
+        refunds::check_shippable(order, status)?;
+    }
+    Ok(status)
+}
+
+/// The order at a place that lies within `status`.
+fn entered(request: &Update, order: &Order, steps: &Steps, place: &str, status: Status, at_ms: u64) -> Result<Order> {
     let mut next =
         if status == order.status { order.clone() } else { stepped(order, &as_move(request, status), at_ms)? };
 
     // Each refund begins without a step. After its rejection, the order has the step that it had before.
     next.set_step(Status::Refunding, None)?;
-    if to != status.as_str() {
-        next.set_step(status, Some(to))?;
+    if place != status.as_str() {
+        next.set_step(status, Some(place))?;
     }
 
-    stock::settle(&mut next, steps.0.get(to))?;
+    // The warehouse will ship this order, so it needs its pieces again, unless its former step has returned them.
+    let is_back_in_warehouse = (order.status, status) == (Status::Refunding, Status::Paid)
+        && !steps.0.get(&steps::place_of(steps, &next)).is_some_and(|rule| rule.returns_stock);
+    if is_back_in_warehouse && stock::state_of(order) == Some(StockState::Returned) {
+        stock::set_state(&mut next, None)?;
+    }
+    stock::settle(&mut next, steps.0.get(place))?;
     Ok(next)
 }
 
@@ -131,29 +182,8 @@ fn stepped(order: &Order, request: &Move, now_ms: u64) -> Result<Order> {
     Ok(next)
 }
 
-/// Moves a part of the amount to the sum of the refunds.
-fn refund_part(order: &mut Order, part: Amount) -> Result<()> {
-    if order.credit().is_some() {
-        return Err(refusal("the order is a credit note, so it has nothing to refund".to_owned()));
-    }
-    if matches!(order.status, Status::AwaitingPayment | Status::Cancelled | Status::Refunded) {
-        return Err(refusal(format!("the order is {}, so it has no payment to refund", order.status)));
-    }
-
-    let refunded: Amount = order.service_field(REFUNDED_FIELD)?;
-    let left = order.amount.hundredths().checked_sub(part.hundredths()).and_then(Amount::of_hundredths);
-    let sum = Amount::of_hundredths(refunded.hundredths() + part.hundredths());
-    let Some((left, sum)) = left.zip(sum) else {
-        let left = order.amount;
-        return Err(refusal(format!("cannot refund {part}: {refunded} are refunded, and only {left} are left")));
-    };
-
-    order.amount = left;
-    order.fields.set(REFUNDED_FIELD, &sum)
-}
-
 /// Adds a change to the list. The others stay as they are written.
-fn record(order: &mut Order, change: &Change) -> Result<()> {
+pub(crate) fn record(order: &mut Order, change: &Change) -> Result<()> {
     let encoded = document::encode(change)?;
     if order.fields.get(CHANGES_FIELD).map_or(0, str::len) + encoded.len() >= CHANGES_BYTES_MAX {
         return Err(refusal(format!(
@@ -181,6 +211,6 @@ fn job_key(order_id: &str, name: Option<&str>) -> String {
     name.map_or_else(|| order_id.to_owned(), |name| format!("{order_id}/{name}"))
 }
 
-fn refusal(text: String) -> Error {
+pub(crate) fn refusal(text: String) -> Error {
     Error::new(Reason::PreconditionFailed, text)
 }

@@ -44,8 +44,8 @@ pub struct LostWrites {
     archived: BTreeMap<Bytes, Versioned>,
     /// The orders whose last write is a deletion.
     deleted: BTreeSet<Bytes>,
-    /// The first version at which each order says that it is cancelled, or has returned its stock.
-    returned: BTreeMap<Bytes, Timestamp>,
+    /// The versions of each order's row. A change of an order has the same version as its effect on the counters.
+    versions: BTreeMap<Bytes, Vec<Timestamp>>,
     /// The rows that reserve business keys, each with the version of its first write.
     reservations: BTreeMap<Bytes, Versioned>,
     /// The jobs by key and queue, each with the version of its first write.
@@ -109,7 +109,9 @@ impl LostWrites {
         let stored = value.map(|value| Versioned { timestamp, value, expires_ms });
         match (table, stored) {
             (ORDERS, stored) => self.add_to_orders(key, timestamp, stored),
-            (ORDER_KEYS, _) if key == keys::STEPS || key == keys::TIMEOUTS_OFF => self.add_setting(table, &key),
+            (ORDER_KEYS, _) if [keys::STEPS, keys::TIMEOUTS_OFF, keys::KEPT_FIELDS].iter().any(|it| key == *it) => {
+                self.add_setting(table, &key)
+            }
             (ORDER_KEYS, Some(stored)) if key.starts_with(b"key/") => self.add_reservation(key, stored),
             (ORDER_KEYS, _) => drop(self.reservations.remove(&key)),
             (ORDERS_ARCHIVE, stored) => self.add_to_archive(key, stored),
@@ -163,9 +165,7 @@ impl LostWrites {
                 if order.as_ref().is_some_and(|order| order.status == Status::AwaitingPayment) {
                     self.unpaid.insert(key.clone(), stored.clone());
                 }
-                if order.is_some_and(|order| stock::has_returned(&order)) {
-                    self.returned.entry(key.clone()).or_insert(version);
-                }
+                self.versions.entry(key.clone()).or_default().push(version);
 
                 self.deleted.remove(&key);
                 self.documents.insert(key, stored);
@@ -239,7 +239,9 @@ impl LostWrites {
     /// The last state of an order before a timeout has cancelled it. `None` if that is its state at the cut.
     fn before_timeout(&mut self, lost: LostOrder) -> Option<LostOrder> {
         let is_timeout = |step: &Step| step.to == Status::Cancelled && step.who == crate::timeouts::WHO;
-        if !lost.order.trace.last().is_some_and(is_timeout) {
+        // The earlier state lacks a late payment, and still names an erased user.
+        let must_stay = lost.order.late_payment().is_some() || lost.order.is_erased();
+        if !lost.order.trace.last().is_some_and(is_timeout) || must_stay {
             return Some(lost);
         }
 
@@ -258,12 +260,13 @@ impl LostWrites {
         let is_own = |row: &Versioned| Reservation::decode(&row.value).is_ok_and(|it| it.order_id == order.order_id);
         let reservation = self.reservations.get(&keys::reservation(&order.business_key)).cloned().filter(is_own);
         let created = reservation.as_ref().map(|row| row.timestamp);
-        let returned = self.returned.get(order.order_id.as_bytes()).copied();
+        let versions = self.versions.remove(order.order_id.as_bytes()).unwrap_or_default();
 
         let buyer = &stock::buyer_of(&order);
-        for version in [created, returned].into_iter().flatten() {
+        let balances = [keys::balance(buyer, None), keys::balance(buyer, order.currency().as_deref())];
+        for version in created.into_iter().chain(versions) {
             let products = order.items.iter().map(|item| (PRODUCT_STOCK, &item.product_id));
-            for (table, key) in products.chain([(USER_BALANCES, buyer)]) {
+            for (table, key) in products.chain(balances.iter().map(|key| (USER_BALANCES, key))) {
                 explained.insert((table, key.clone().into(), version));
             }
         }

@@ -25,8 +25,8 @@ use trivet_wire::orders::{Change, Found, Order, PAY_WITHIN_DEFAULT, Replayed, St
 use trivet_wire::proto::orders::v1;
 
 use crate::changes::stock;
-use crate::changes::stock::{StockEffect, TakenStock};
-use crate::rows::reservation::Reservation;
+use crate::changes::stock::TakenStock;
+use crate::rows::reservation::{Reservation, erased_key};
 use crate::rows::{document, keys};
 use crate::timeouts::timeout_job;
 use crate::{Shop, checkout_hint};
@@ -123,6 +123,10 @@ impl Replay<'_> {
             return Err(refusal(format!("it is {status}, but its business key now belongs to order {other}")));
         }
 
+        if self.orders.row(ORDER_KEYS, keys::reservation(&erased_key(business_key))).await?.is_some() {
+            return Err(refusal("its business key belongs to an order whose user was erased"));
+        }
+
         let value = if self.orders.tables().is_marked { document::encode(&reservation)? } else { value };
         let transaction = Transaction::default()
             .when(ORDER_KEYS, key.clone(), test)
@@ -133,12 +137,7 @@ impl Replay<'_> {
         let mut transaction = self.orders.noting_moves(transaction, id, &lost.order.changes());
 
         let now_ms = self.orders.now_ms();
-        let taken = match (stock::has_returned(&lost.order), status) {
-            (true, Status::Cancelled) => None,
-            (true, _) => TakenStock::of(&lost.order, &reservation).map(|taken| taken.only_debit()),
-            (false, _) => TakenStock::of(&lost.order, &reservation),
-        };
-        if let Some(taken) = taken {
+        if let Some(taken) = TakenStock::held_by(&lost.order, &reservation) {
             transaction.operations.splice(..0, taken.taking());
 
             if *status == Status::AwaitingPayment {
@@ -173,7 +172,7 @@ impl Replay<'_> {
             keys::order(id),
             document::put(value),
         );
-        let transaction = self.orders.with_stock_effect(transaction, &next, StockEffect::between(here, &next)).await?;
+        let transaction = self.orders.with_stock_effect(transaction, here, &next).await?;
 
         let lost_changes = changes_missing_in(here, &lost.order);
         let transaction = self.orders.noting_moves(transaction, id, &lost_changes);
@@ -225,13 +224,13 @@ impl Replay<'_> {
 
 /// The order `here` with the steps and changes that only `lost` has.
 fn merged(here: &Order, lost: &Order) -> Result<Order> {
-    if here.business_key != lost.business_key {
-        return Err(refusal("another order has its id"));
-    }
     if here.is_erased() != lost.is_erased() {
         return Err(refusal(
             "only one cluster has erased its user: run `trivet order erase` here, and check the order",
         ));
+    }
+    if here.business_key != lost.business_key || here.items != lost.items {
+        return Err(refusal("another order has its id"));
     }
     if here.trace.iter().zip(&lost.trace).any(|(one, other)| one.to != other.to) {
         return Err(refusal(format!("it is {} in the file, but has become {} here", lost.status, here.status)));
@@ -255,6 +254,15 @@ fn merged(here: &Order, lost: &Order) -> Result<Order> {
         return Err(refusal("one cluster has refunded all of it, and the other a part"));
     }
 
+    // Together, they would be an order that ships although its stock has returned.
+    let is_revived =
+        |order: &Order| order.trace.iter().any(|it| (it.from, it.to) == (Some(Status::Cancelled), Status::Paid));
+    if [here, lost].into_iter().any(is_revived) && here.late_payment().or(lost.late_payment()).is_some() {
+        return Err(refusal(
+            "a late payment has revived it in one cluster, and was recorded for a refund in the other",
+        ));
+    }
+
     let mut next = here.clone();
     for step in lost.trace.iter().skip(here.trace.len()) {
         append(&mut next, Step { at_ms: step.at_ms.max(here.updated_ms), ..step.clone() });
@@ -270,10 +278,18 @@ fn merged(here: &Order, lost: &Order) -> Result<Order> {
             }
         }
     }
-    stock::advance(&mut next, stock::state_of(here).max(stock::state_of(lost)))?;
+    let is_behind = steps != Ordering::Less && !has_own_changes;
+    let is_ahead = steps != Ordering::Greater && lost_changes.is_empty();
+    let (state_here, state_lost) = (stock::state_of(here), stock::state_of(lost));
+    let state = match (is_behind, is_ahead) {
+        (true, false) => state_lost,
+        (false, true) => state_here,
+        _ => state_here.max(state_lost),
+    };
+    stock::set_state(&mut next, state)?;
 
     let content = |order: &Order| (order.status, order.amount, order.items.clone(), order.own_fields());
-    if steps != Ordering::Less && !has_own_changes && content(&next) != content(lost) {
+    if is_behind && content(&next) != content(lost) {
         return Err(refusal("its document differs in a way that no step or change explains"));
     }
     Ok(next)

@@ -10,7 +10,7 @@ use trivet_base::types::{Answer, ReadLevel, Result, Row, ScanRequest, Timestamp}
 use trivet_wire::orders::tables::{ORDERS, ORDERS_ARCHIVE};
 use trivet_wire::orders::{Found, OrderPage, ScanParams};
 
-use super::positions::Search;
+use super::positions::{Search, leaves_the_scan};
 use super::query::{Query, fixed_params};
 use super::scans::{ScanProgress, TableScan};
 use crate::archive::found_in;
@@ -25,6 +25,8 @@ const PAGE_ROWS: usize = 1_000;
 /// The number of orders that are found in the index at once, and the maximum number of such searches in one call.
 const FOUND_AT_ONCE: usize = 256;
 const SEARCHES_MAX: usize = 64;
+/// The number of changed orders that are found at once.
+const CHANGED_AT_ONCE: usize = 2_048;
 
 /// What a count or an export remembers between calls.
 #[derive(Default, Serialize, Deserialize)]
@@ -62,7 +64,7 @@ impl<'a> Reading<'a> {
             self.progress.state.count += 1;
             if let Some(exported) = &mut self.exported {
                 self.bytes += json.len();
-                exported.push(found);
+                exported.push(self.query.answered(found));
             }
         }
         Ok(())
@@ -96,7 +98,17 @@ impl Shop {
         // An order can leave the list of its user.
         let range = index_lists::range_of(query);
         let is_span = query.since_ms.is_some() && query.user_id.is_none();
-        let has_index = is_span && index_lists::lists(&self.tables(), &query.in_any_state(), &range).is_some();
+        let has_index = match query.changed_since_ms {
+            Some(_) => {
+                let level = ReadLevel::AsOf(snapshot);
+                let search = Search { query, range: range.clone(), descends: false, limit: 1, level };
+                match self.nearest_in_views(&search).await {
+                    Err(error) if leaves_the_scan(&error) => false,
+                    found => found?.is_some(),
+                }
+            }
+            None => is_span && index_lists::lists(&self.tables(), &query.in_any_state(), &range).is_some(),
+        };
         Ok(ScanProgress::new(Tally { snapshot: Some(snapshot.0), count: 0, from: has_index.then_some(range.start) }))
     }
 
@@ -111,23 +123,26 @@ impl Shop {
     async fn read_by_index(&self, reading: &mut Reading<'_>, from: String) -> Result<Answer<Option<Bytes>>> {
         let any_state = &reading.query.in_any_state();
         let range = from..index_lists::range_of(any_state).end;
-        let mut search =
-            Search { query: any_state, range, descends: false, limit: FOUND_AT_ONCE, level: ReadLevel::Linearizable };
+        // Each search by the time of a change reads all such rows of the index.
+        let limit = if any_state.changed_since_ms.is_some() { CHANGED_AT_ONCE } else { FOUND_AT_ONCE };
+        let mut search = Search { query: any_state, range, descends: false, limit, level: ReadLevel::Linearizable };
 
         for _ in 0..SEARCHES_MAX {
             let mut nearest = self.nearest(&search).await?;
             let positions = nearest.take_positions(&search);
             nearest.header.into_iter().for_each(|header| reading.progress.note(header));
 
-            let answers = self.orders_at(&positions, reading.query, reading.level()).await?;
-            for (position, Answer { header, body }) in positions.iter().zip(answers) {
-                reading.progress.note(header);
-                body.map_or(Ok(()), |(found, json)| reading.add(found, &json))?;
+            for some in positions.chunks(FOUND_AT_ONCE) {
+                let answers = self.orders_at(some, reading.query, reading.level()).await?;
+                for (position, Answer { header, body }) in some.iter().zip(answers) {
+                    reading.progress.note(header);
+                    body.map_or(Ok(()), |(found, json)| reading.add(found, &json))?;
 
-                search.range.start = index::successor(position);
-                reading.progress.state.from = Some(search.range.start.clone());
-                if reading.bytes >= LISTED_BYTES_MAX {
-                    return reading.progress.pause(&reading.fixed_params);
+                    search.range.start = index::successor(position);
+                    reading.progress.state.from = Some(search.range.start.clone());
+                    if reading.bytes >= LISTED_BYTES_MAX {
+                        return reading.progress.pause(&reading.fixed_params);
+                    }
                 }
             }
 
@@ -169,7 +184,9 @@ impl Shop {
             }
 
             let is_copy = table == ORDERS_ARCHIVE && has_copies;
-            for row in if is_copy { self.without_live(page.rows, reading.level()).await? } else { page.rows } {
+            let mut rows = page.rows;
+            rows.retain(|row| reading.query.admits_time(row.timestamp.millis()));
+            for row in if is_copy { self.without_live(rows, reading.level()).await? } else { rows } {
                 let read = found_in(table, row.value.as_deref().unwrap_or_default(), row.timestamp);
                 let (found, json) = read.map_err(|_| document::no_order(table, &row.key))?;
                 reading.add(found, json)?;

@@ -1,4 +1,5 @@
-//! The optional index of all orders: a view by time, one by status and time, and one like that of the archive.
+//! The optional index of all orders: a view by time, one by status and time, one like that of the archive, and one by the
+//! time of the last change.
 //!
 //! A row has only the *position* of its order, a text that sorts by the time of creation and then by the id. So the index
 //! contains nothing about a person, and a change of status leaves the view by time as it is.
@@ -7,6 +8,8 @@
 
 use serde_json::Value;
 use serde_json::json;
+use trivet_wire::orders::own_fields::CHANGED_FIELD;
+use trivet_wire::orders::tables::{ORDERS, ORDERS_ARCHIVE};
 
 /// Number of partitions of a list. It is a prime, so that times in whole seconds or days spread over all of them.
 pub const PARTS: u64 = 7;
@@ -27,6 +30,18 @@ pub fn sources(table: &str, prefix: &str, partition: Value) -> Value {
         "order_by": ["-position"],
         "include": ["position"],
     }])
+}
+
+/// The sources of the view by the time of the last change. That is the time of a row's version, which the cluster orders.
+pub fn sources_by_change() -> Value {
+    let source = |(table, prefix)| {
+        let mut source = sources(table, prefix, json!("part"))[0].take();
+        source["with_changed_ms"] = true.into();
+        source["fields"]["changed"] = format!("coalesce(doc.{CHANGED_FIELD}, 0)").into();
+        source["order_by"] = json!(["changed"]);
+        source
+    };
+    json!([(ORDERS, ""), (ORDERS_ARCHIVE, "order.")].map(source))
 }
 
 /// The position of an order. An empty id gives the position before all orders of that time. The letter keeps views from

@@ -6,7 +6,7 @@
 
 use bytes::Bytes;
 use trivet_base::document::Evidence;
-use trivet_base::types::{Answer, Error, Reason, Result};
+use trivet_base::types::{Answer, Error, ReadLevel, Reason, Result, Timestamp};
 use trivet_wire::orders::{Found, OrderPage, PageParams};
 
 use super::positions::{Nearest, Search};
@@ -26,18 +26,29 @@ struct PageStart {
     /// Whether the page has the orders below `boundary`. Otherwise it has those from there on.
     descends: bool,
     boundary: String,
+    /// The version at which all pages of a selection by the time of a change are read: see `changed`.
+    snapshot: Option<Timestamp>,
 }
 
 impl PageStart {
     fn encode(&self, fixed_params: &str) -> Bytes {
-        page_token::encode(fixed_params, &[&[u8::from(self.descends)], self.boundary.as_bytes()].concat())
+        let snapshot = self.snapshot.map(|version| format!("{}@", version.0)).unwrap_or_default();
+        let parts = [&[u8::from(self.descends)], snapshot.as_bytes(), self.boundary.as_bytes()];
+        page_token::encode(fixed_params, &parts.concat())
     }
 
     fn decode(fixed_params: &str, token: &[u8]) -> Result<PageStart> {
         let bytes = page_token::decode(fixed_params, token)?;
         let start = bytes.split_first().and_then(|(&descends, boundary)| {
-            let boundary = std::str::from_utf8(boundary).ok().filter(|text| index::parts_of(text).is_some())?;
-            Some(PageStart { descends: descends != 0, boundary: boundary.to_owned() })
+            let text = std::str::from_utf8(boundary).ok()?;
+            let pinned =
+                text.split_once('@').and_then(|(version, rest)| Some((Timestamp(version.parse().ok()?), rest)));
+            let (snapshot, boundary) = pinned.map_or((None, text), |(version, rest)| (Some(version), rest));
+            index::parts_of(boundary).map(|_| PageStart {
+                descends: descends != 0,
+                boundary: boundary.to_owned(),
+                snapshot,
+            })
         });
         start.ok_or_else(|| {
             Error::new(Reason::InvalidCursor, "the page token was altered: start again from the first page")
@@ -46,7 +57,11 @@ impl PageStart {
 
     /// The start of the page that follows the order at this position.
     fn after(position: &str, descends: bool) -> PageStart {
-        PageStart { descends, boundary: if descends { position.to_owned() } else { index::successor(position) } }
+        PageStart {
+            descends,
+            boundary: if descends { position.to_owned() } else { index::successor(position) },
+            snapshot: None,
+        }
     }
 }
 
@@ -80,8 +95,16 @@ impl Shop {
         let fixed_params = fixed_params(params);
         let start = params.page_token.as_ref().map(|token| PageStart::decode(&fixed_params, token)).transpose()?;
 
+        let snapshot = match (&start, params.level) {
+            _ if query.changed_since_ms.is_none() => None,
+            (Some(start), _) => start.snapshot,
+            (None, ReadLevel::AsOf(version)) => Some(version),
+            (None, _) => Some(Box::pin(self.client.snapshot(query.tables())).await.map_err(setup_hint)?),
+        };
+        let level = snapshot.map_or(params.level, ReadLevel::AsOf);
+
         let descends = start.as_ref().map_or(!params.oldest_first, |start| start.descends);
-        let mut search = Search { query, range: index_lists::range_of(query), descends, limit: 0, level: params.level };
+        let mut search = Search { query, range: index_lists::range_of(query), descends, limit: 0, level };
         let mut filling = Filling::default();
         let onward = self
             .fill(&mut filling, &mut search, start.as_ref(), page_size(params.page_size))
@@ -99,8 +122,8 @@ impl Shop {
 
         let mut page = OrderPage::default();
         page.orders = filling.orders;
-        page.page_token = next.map(|start| start.encode(&fixed_params));
-        page.previous_token = previous.map(|start| start.encode(&fixed_params));
+        page.page_token = next.map(|start| PageStart { snapshot, ..start }.encode(&fixed_params));
+        page.previous_token = previous.map(|start| PageStart { snapshot, ..start }.encode(&fixed_params));
         let header = filling.read.header.ok_or_else(|| Error::internal("a page was made without a read"))?;
         Ok(Answer { header, body: page })
     }
@@ -116,10 +139,10 @@ impl Shop {
         let mut onward: Option<PageStart> = None;
         for _ in 0..SEARCHES_MAX {
             match onward.as_ref().or(start) {
-                Some(PageStart { descends: true, boundary }) => {
+                Some(PageStart { descends: true, boundary, .. }) => {
                     search.range.end = boundary.min(&search.range.end).clone()
                 }
-                Some(PageStart { descends: false, boundary }) => {
+                Some(PageStart { descends: false, boundary, .. }) => {
                     search.range.start = boundary.max(&search.range.start).clone()
                 }
                 None => {}
@@ -158,7 +181,7 @@ impl Shop {
                 let Some((found, json)) = body else { continue };
                 if search.query.admits(&found.order, &json, &mut filling.evidence)? {
                     filling.bytes += json.len();
-                    filling.orders.push(found);
+                    filling.orders.push(search.query.answered(found));
                 }
                 if filling.is_full(size) {
                     return Ok(read);

@@ -27,7 +27,7 @@ const SCANNED_ROWS: usize = 1_000;
 /// Maximum number of rows that a search reads of one list. It needs many only where many orders have the same time.
 const LISTED_ROWS_MAX: usize = 1 << 17;
 /// How long a read of the index may take. Then the call scans the tables, as it does while the index is being built.
-const INDEX_TIMEOUT: Duration = Duration::from_secs(1);
+pub const INDEX_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The rows of a view that name orders, newest first.
 pub struct OrderList {
@@ -95,7 +95,7 @@ impl Nearest {
         if search.descends { ascending.rev().collect() } else { ascending.collect() }
     }
 
-    fn add(&mut self, position: String, search: &Search<'_>) {
+    pub(crate) fn add(&mut self, position: String, search: &Search<'_>) {
         if search.range.contains(&position) {
             self.positions.insert(position);
         }
@@ -111,7 +111,7 @@ impl Nearest {
         });
     }
 
-    fn merge(&mut self, other: Nearest, search: &Search<'_>) {
+    pub(crate) fn merge(&mut self, other: Nearest, search: &Search<'_>) {
         other.positions.into_iter().for_each(|position| self.add(position, search));
         other.header.into_iter().for_each(|header| self.add_header(header));
         self.horizons.extend(other.horizons);
@@ -183,6 +183,10 @@ impl Shop {
 
     /// Like [`Shop::nearest`], but `None` instead of a scan.
     pub(crate) async fn nearest_in_views(&self, search: &Search<'_>) -> Result<Option<Nearest>> {
+        if let Some(since_ms) = search.query.changed_since_ms {
+            return Box::pin(self.nearest_changed(search, since_ms)).await;
+        }
+
         // At a snapshot, a view lacks what it had not applied by then.
         let lists = self.lists(&Nearest::default().narrowed(search), &search.range)?;
         let Some((reader, groups)) = lists.filter(|_| !matches!(search.level, ReadLevel::AsOf(_))) else {
@@ -253,7 +257,7 @@ impl Shop {
                 ScanRequest { bounds, rows_max: SCANNED_ROWS, cursor, level: search.level, ..Default::default() };
             let Answer { header, body: page } = Box::pin(self.table(table).scan_page(request)).await?;
             nearest.add_header(header);
-            for row in &page.rows {
+            for row in page.rows.iter().filter(|row| search.query.admits_time(row.timestamp.millis())) {
                 nearest.add(position_in(table, row)?, search);
             }
 

@@ -3,12 +3,12 @@
 use serde_json::Value;
 use trivet_base::document::FILTER_TESTS_MAX;
 use trivet_base::document::{Evidence, RowFilter};
-use trivet_base::types::{Comparison, Error, FieldTest, Result, ScanBounds};
+use trivet_base::types::{Comparison, Error, FieldTest, Result, ScanBounds, Timestamp};
 use trivet_projection::sort_text;
 use trivet_wire::orders::checks::{ID_BYTES_MAX, check_step_name, check_text};
 use trivet_wire::orders::own_fields::STEPS_FIELD;
 use trivet_wire::orders::tables::{ARCHIVE_BY_USER, ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER};
-use trivet_wire::orders::{Order, Selection, Status};
+use trivet_wire::orders::{Found, Order, Selection, Status};
 
 use super::positions::OrderList;
 use crate::Shop;
@@ -22,6 +22,9 @@ pub struct Query {
     pub since_ms: Option<u64>,
     pub until_ms: Option<u64>,
     pub user_id: Option<String>,
+    pub changed_since_ms: Option<u64>,
+    /// In a selection by that time: the earliest one that an order gets.
+    earliest_change_ms: u64,
     /// Whether the archive can have selected orders.
     pub with_archived: bool,
     step: Option<String>,
@@ -32,7 +35,8 @@ pub struct Query {
 impl Shop {
     /// Checks a selection. `has_archive` is the default of the call.
     pub(crate) async fn query(&self, selection: &Selection, has_archive: bool) -> Result<Query> {
-        let Selection { since_ms, until_ms, user_id, step, filter: mut tests, .. } = selection.clone();
+        let Selection { since_ms, until_ms, user_id, changed_since_ms, step, filter: mut tests, .. } =
+            selection.clone();
         user_id.iter().try_for_each(|user_id| check_text("the user id", user_id, ID_BYTES_MAX))?;
         RowFilter::new(&tests, sort_text)?;
         if tests.len() > FILTER_TESTS_MAX - OWN_TESTS {
@@ -50,9 +54,27 @@ impl Shop {
             tests.push(field_test(&format!("{STEPS_FIELD}.{status}"), Comparison::Equal, &step.as_str().into()));
         }
 
+        let earliest_change_ms = match changed_since_ms {
+            Some(since_ms) => Box::pin(self.earliest_change_ms(since_ms)).await?,
+            None => 0,
+        };
+        let changed_since_ms = changed_since_ms.map(|ms| if ms <= earliest_change_ms { 0 } else { ms });
+
+        // A sync must also see the changes of archived orders.
+        let has_archive = has_archive || changed_since_ms.is_some();
         let wants_archive = selection.with_archived || (has_archive && !selection.live_only);
         let with_archived = wants_archive && statuses.iter().any(|status| status.is_closed());
-        Ok(Query { statuses, since_ms, until_ms, user_id, with_archived, step, tests })
+        Ok(Query {
+            statuses,
+            since_ms,
+            until_ms,
+            user_id,
+            changed_since_ms,
+            earliest_change_ms,
+            with_archived,
+            step,
+            tests,
+        })
     }
 
     async fn status_of_step(&self, step: &str, selected: &[Status]) -> Result<Status> {
@@ -78,7 +100,18 @@ impl Query {
 
     /// Whether only its document shows if an order is selected.
     pub fn needs_documents(&self) -> bool {
-        !self.tests.is_empty()
+        !self.tests.is_empty() || self.changed_since_ms.is_some()
+    }
+
+    /// Whether an order that was last written at this time can be selected.
+    pub fn admits_time(&self, changed_ms: u64) -> bool {
+        self.changed_since_ms.is_none_or(|since_ms| changed_ms >= since_ms)
+    }
+
+    /// A selected order, as the answer has it.
+    pub fn answered(&self, found: Found) -> Found {
+        let changed_ms = found.order.changed_ms().unwrap_or_default().max(self.earliest_change_ms);
+        Found { order: found.order.written_at(Timestamp::from_millis(changed_ms)), ..found }
     }
 
     /// The same times and user, whatever has become of the orders.
@@ -97,7 +130,8 @@ impl Query {
     pub fn admits(&self, order: &Order, document: &[u8], evidence: &mut Evidence) -> Result<bool> {
         let is_selected = self.statuses.contains(&order.status)
             && self.user_id.as_ref().is_none_or(|user_id| *user_id == order.user_id)
-            && (self.step.is_none() || self.step == order.step());
+            && (self.step.is_none() || self.step == order.step())
+            && self.admits_time(order.changed_ms().unwrap_or_default());
         if !is_selected || self.tests.is_empty() {
             return Ok(is_selected);
         }
@@ -153,6 +187,7 @@ pub fn fixed_params(call: &str, selection: &Selection) -> String {
 
     let mut text = format!("{call} {times} {statuses} {} {user_id}", selection.with_archived);
     text.extend(selection.live_only.then_some(" live"));
+    text.extend(selection.changed_since_ms.map(|ms| format!(" changed {ms}")));
     text.extend(selection.step.iter().map(|step| format!(" {step}")));
     text.extend(
         selection

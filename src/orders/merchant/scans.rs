@@ -75,10 +75,14 @@ impl<T: Serialize + DeserializeOwned> ScanProgress<T> {
         self.header = Some(header);
     }
 
+    pub(crate) fn has_ended(&self, scans: &[TableScan]) -> bool {
+        self.scan == scans.len()
+    }
+
     /// Ends a call. Returns the token for the next one, unless the series has ended.
     pub(crate) fn finish(&self, fixed_params: &str, scans: &[TableScan]) -> Result<Answer<Option<Bytes>>> {
         let header = self.header.clone().ok_or_else(altered)?;
-        if self.scan == scans.len() {
+        if self.has_ended(scans) {
             return Ok(Answer { header, body: None });
         }
         self.pause(fixed_params)

@@ -16,6 +16,7 @@ use trivet_wire::proto::orders::v1;
 
 /// The number of the field `ListUserOrdersResponse.orders`.
 const ORDERS_FIELD: u32 = 2;
+const NO_MONEY: &str = "0.00";
 
 /// Adds the order in a row to a page. `None` if the row is no order.
 pub fn add_row(page: &mut FieldWriter, row: &[u8], version: Timestamp) -> Option<()> {
@@ -42,7 +43,8 @@ fn copy_order(json: &mut CompactJson<'_>, order: &mut FieldWriter) -> Option<()>
 
     let status = Status::named(json.after(r#","status":"#)?.string()?)?;
     order.varint(4, u64::try_from(status_number(status)).ok()?);
-    order.string(5, [printed_amount(json.after(r#","amount":"#)?)?]);
+    let amount = printed_amount(json.after(r#","amount":"#)?)?;
+    order.string(5, [amount]);
     json.after(r#","items":"#)?.list(|json| order.nested(6, |item| copy_item(json, item)))?;
     order.varint(7, json.after(r#","created_ms":"#)?.number()?.parse::<u64>().ok()?);
     order.varint(8, json.after(r#","updated_ms":"#)?.number()?.parse::<u64>().ok()?);
@@ -55,6 +57,16 @@ fn copy_order(json: &mut CompactJson<'_>, order: &mut FieldWriter) -> Option<()>
     let currency = copy_own_fields(json, order, 10, &FIXED)?;
     order.varint(15, u64::from(revision_after(steps)));
     order.string(16, [currency]);
+
+    // Without a field of the service, the status alone says where the money is.
+    let (received, refunded, kept) = match status {
+        Status::AwaitingPayment | Status::Cancelled => (NO_MONEY, NO_MONEY, NO_MONEY),
+        Status::Refunded => (amount, amount, NO_MONEY),
+        _ => (amount, NO_MONEY, amount),
+    };
+    for (field, money) in [(18, amount), (19, received), (20, refunded), (21, kept)] {
+        order.string(field, [money]);
+    }
     json.after("}")?.rest().is_empty().then_some(())
 }
 

@@ -25,7 +25,7 @@ use trivet_wire::orders::checks::{ID_BYTES_MAX, check_order_id, check_text};
 use trivet_wire::orders::tables::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, PRODUCTS};
 use trivet_wire::orders::{Found, Order, PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, Product, ids};
 
-use crate::rows::reservation::Reservation;
+use crate::rows::reservation::{Reservation, erased_key};
 use crate::rows::{document, keys};
 use crate::{Shop, archive, setup_hint};
 
@@ -59,7 +59,13 @@ impl Shop {
         let unknown = || Error::new(Reason::UnknownDocument, "there is no order with this business key: check the key");
 
         let read = self.table(ORDER_KEYS).get_with(keys::reservation(business_key), level).await;
-        let row = read.map_err(setup_hint)?.body.ok_or_else(unknown)?;
+        let row = match read.map_err(setup_hint)?.body {
+            Some(row) => row,
+            None => {
+                let key = keys::reservation(&erased_key(business_key));
+                Box::pin(self.table(ORDER_KEYS).get_with(key, level)).await?.body.ok_or_else(unknown)?
+            }
+        };
         let reservation = Reservation::decode(&row.value)?;
 
         // An interrupted submission of an earlier release has only reserved its key.
@@ -83,7 +89,7 @@ impl Shop {
         let Answer { header, body } = self.table(ORDERS).get_with(key.clone(), level).await?;
         if let Some(row) = body {
             let order = document::decode(ORDERS, &row.value)?;
-            let found = Found { order, version: row.timestamp, archived: false };
+            let found = Found::live(order, row.timestamp);
             return Ok(Some((Answer { header, body: found }, row.value)));
         }
 
@@ -91,7 +97,8 @@ impl Shop {
         let source_age = header.source_age;
         let Answer { header, body } = self.table(ORDERS_ARCHIVE).get_with(key, ReadLevel::Linearizable).await?;
         let Some(row) = body else { return Ok(None) };
-        Ok(Some((Answer { header: Header { source_age, ..header }, body: archive::read(&row.value)? }, row.value)))
+        let (found, _) = archive::found_in(ORDERS_ARCHIVE, &row.value, row.timestamp)?;
+        Ok(Some((Answer { header: Header { source_age, ..header }, body: found }, row.value)))
     }
 
     /// Returns all parts of a product.
@@ -140,7 +147,7 @@ pub(crate) fn unknown_order() -> Error {
 /// Rejects an order that a business key has led to, but that has another one. This happens only if two random ids are equal,
 /// or if a user has edited the row under an earlier release.
 pub(crate) fn check_business_key(order: &Order, business_key: &str) -> Result<()> {
-    if order.business_key == business_key {
+    if order.business_key == business_key || order.business_key == erased_key(business_key) {
         return Ok(());
     }
     let text =

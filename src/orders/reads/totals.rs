@@ -38,6 +38,8 @@ struct Sums {
     trivet_currency: Option<String>,
     orders: u64,
     #[serde(default, deserialize_with = "hundredths")]
+    total_refunded: i128,
+    #[serde(default, deserialize_with = "hundredths")]
     spent: i128,
     #[serde(default, deserialize_with = "hundredths")]
     trivet_credit: i128,
@@ -64,21 +66,27 @@ impl SumsByCurrency {
         let sums = self.0.entry(more.trivet_currency).or_default();
         sums.orders += more.orders;
         sums.spent += more.spent;
+        sums.total_refunded += more.total_refunded;
         sums.trivet_credit += more.trivet_credit;
         sums.first = sums.first.into_iter().chain(more.first).min();
         sums.last = sums.last.max(more.last);
     }
 
     fn add_order(&mut self, order: &Order) {
-        if !matches!(order.status, Status::Cancelled | Status::Refunded) {
-            self.add(Sums {
-                trivet_currency: order.currency(),
+        let total_refunded = order.money().total_refunded.hundredths().into();
+        let refunds = Sums { trivet_currency: order.currency(), total_refunded, ..Sums::default() };
+        match order.status {
+            Status::Cancelled if total_refunded == 0 => {}
+            Status::Cancelled | Status::Refunded => self.add(refunds),
+            _ if order.late_payment().is_some() => self.add(refunds),
+            _ => self.add(Sums {
                 orders: 1,
                 spent: order.amount.hundredths().into(),
                 trivet_credit: order.credit().unwrap_or_default().hundredths().into(),
                 first: Some(order.created_ms),
                 last: Some(order.created_ms),
-            });
+                ..refunds
+            }),
         }
     }
 
@@ -100,6 +108,7 @@ impl SumsByCurrency {
         };
 
         let mut totals = Totals::new(stats, Some(sum_of_hundredths(main.trivet_credit)));
+        totals.total_refunded = Some(sum_of_hundredths(main.total_refunded));
         totals.currency = newest.and_then(|(currency, _)| currency.clone());
         if self.0.keys().any(Option::is_some) {
             totals.currencies = self.0.into_iter().map(currency_totals).collect();
@@ -114,6 +123,8 @@ fn currency_totals((currency, sums): (Option<String>, Sums)) -> CurrencyTotals {
     totals.orders = sums.orders;
     totals.spent = sum_of_hundredths(sums.spent);
     totals.credited = sum_of_hundredths(sums.trivet_credit);
+    totals.total_refunded = sum_of_hundredths(sums.total_refunded);
+    totals.ordered = sum_of_hundredths(sums.spent + sums.total_refunded);
     totals.net = sum_of_hundredths(sums.spent - sums.trivet_credit);
     totals
 }

@@ -12,6 +12,10 @@ pub const STEPS: &str = "shop/steps";
 pub const TIMEOUTS_OFF: &str = "shop/timeouts_off";
 /// The row of `order_keys` that says how far the upgrade to the current format has come.
 pub const FORMAT: &str = "shop/format";
+/// The row of `order_keys` that says when a restore or a rollback has last taken the orders back in time.
+pub const REWOUND: &str = "shop/rewound_ms";
+/// The row of `order_keys` with the own fields that an erasure keeps.
+pub const KEPT_FIELDS: &str = "shop/kept_fields";
 
 /// The key under which earlier releases keep the named steps in `orders`. Exported files have them under this key too.
 pub const PREVIOUS_STEPS: &str = "{/shop}/steps";
@@ -46,4 +50,14 @@ pub fn order_of_moved(key: &[u8]) -> Option<&str> {
 /// The tag of all rows of a user, in the views and in `order_keys`.
 pub fn user_tag(user_id: &str) -> Bytes {
     percent_encoded(user_id.as_bytes()).into()
+}
+
+/// The key of a user's balance in a currency, or of the plain one.
+pub fn balance(user_id: &str, currency: Option<&str>) -> String {
+    currency.map_or_else(|| user_id.to_owned(), |currency| format!("{{{user_id}}}/{currency}"))
+}
+
+/// The key of the row that names the currency in which a user's plain balance pays.
+pub fn balance_currency(user_id: &str) -> Bytes {
+    format!("{{{}}}/balance_currency", percent_encoded(user_id.as_bytes())).into()
 }

@@ -9,6 +9,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
+use trivet_base::keyspace::{ending_in_slot, slot};
 use trivet_base::types::{Action, Result, Test, Timestamp, Transaction};
 use trivet_wire::orders::own_fields::{CREDIT_FIELD, with_sorted_fields};
 use trivet_wire::orders::tables::{ORDER_KEYS, ORDERS};
@@ -22,7 +23,11 @@ use crate::upgrade::previous;
 const CLAIM_TTL: Duration = Duration::from_secs(7 * 86_400);
 /// Indexes of the conditions in [`Shop::creating`].
 pub const RESERVATION_CONDITION: usize = 0;
-pub const CLAIM_CONDITION: usize = 2;
+pub const ERASED_CONDITION: usize = 2;
+pub const CLAIM_CONDITION: usize = 3;
+/// The beginning of the business key of an erased order, and its length.
+const ERASED_PREFIX: &str = "erased-";
+const ERASED_KEY_BYTES: usize = ERASED_PREFIX.len() + 32 + 4;
 
 /// The row that reserves a business key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,6 +44,9 @@ pub struct Reservation {
     /// What the checkout has taken from the balance. `None` if no checkout has made the order.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub debit: Option<Amount>,
+    /// The currency of the balance that has paid the debit. `None` for the plain balance.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub balance_currency: Option<String>,
 }
 
 /// The row that claims a request id.
@@ -55,6 +63,7 @@ pub struct Submitted<'a> {
     pub request_owner: Option<&'a str>,
     pub imported: bool,
     pub debit: Option<Amount>,
+    pub balance_currency: Option<&'a str>,
 }
 
 impl Reservation {
@@ -97,6 +106,7 @@ impl Submitted<'_> {
             request_owner: self.request_owner.map(str::to_owned),
             imported: self.imported,
             debit: self.debit,
+            balance_currency: self.balance_currency.map(str::to_owned),
         }
     }
 
@@ -133,6 +143,25 @@ impl Submitted<'_> {
     }
 }
 
+/// The business key that an order gets in an erasure. It lies in the same slot, so a submission tests both in one shard.
+pub fn erased_key(business_key: &str) -> String {
+    let mut erased = [ERASED_PREFIX, &digest_of(&[business_key])].concat();
+    erased.extend(ending_in_slot(&keys::reservation(&erased), slot(&keys::reservation(business_key))));
+    erased
+}
+
+/// Whether [`erased_key`] has made a business key.
+pub fn is_erased_key(business_key: &str) -> bool {
+    business_key.len() == ERASED_KEY_BYTES && business_key.starts_with(ERASED_PREFIX)
+}
+
+/// The digest of some texts, in hexadecimal digits.
+pub fn digest_of(texts: &[&str]) -> String {
+    let mut digest = Digest(Sha256::new());
+    texts.iter().for_each(|text| digest.add(text));
+    digest.finish()
+}
+
 fn claim_of(submission: &Submission) -> Claim {
     Claim { digest: Digest::of(submission, submission.created_ms).finish() }
 }
@@ -165,6 +194,7 @@ impl Shop {
         let transaction = Transaction::default()
             .when(ORDER_KEYS, key.clone(), Test::Absent)
             .when(ORDERS, id.clone(), Test::Absent)
+            .when(ORDER_KEYS, keys::reservation(&erased_key(&submission.business_key)), Test::Absent)
             .then(ORDERS, id, document::put(document::encode(order)?))
             .then(ORDER_KEYS, key, document::put(self.reservation_row(submitted, order)?));
         if !claims {

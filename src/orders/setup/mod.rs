@@ -12,9 +12,9 @@ use trivet_base::types::{
 };
 use trivet_wire::admin::{NewTable, NewView};
 use trivet_wire::orders::tables::{
-    ARCHIVE_BY_USER, ARCHIVE_STATS, CHECKOUT_TABLES, INDEX_BY_STATUS, INDEX_BY_TIME, INDEX_OF_ARCHIVE, ORDER_KEYS,
-    ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, PRODUCT_BASE, PRODUCT_PRICE, PRODUCT_SPEC, PRODUCTS, TIMEOUTS_TABLE,
-    USER_STATS,
+    ARCHIVE_BY_USER, ARCHIVE_STATS, CHECKOUT_TABLES, INDEX_BY_CHANGE, INDEX_BY_STATUS, INDEX_BY_TIME, INDEX_OF_ARCHIVE,
+    ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, PRODUCT_BASE, PRODUCT_PRICE, PRODUCT_SPEC, PRODUCTS,
+    TIMEOUTS_TABLE, USER_STATS,
 };
 use trivet_wire::orders::{Made, Order, SetUp};
 use trivet_wire::proto::v1::CreateTableRequest;
@@ -22,6 +22,7 @@ use trivet_wire::proto::v1::CreateTableRequest;
 use self::catalog::ShopTables;
 use self::views::Fit;
 use crate::Shop;
+use crate::erasure::KeptFields;
 use crate::rows::document;
 use crate::upgrade::previous;
 
@@ -37,7 +38,7 @@ const SAMPLED_ROWS: usize = 100;
 /// The names of the tables, and then of the views, that a setup needs in a cluster at this level.
 pub fn set_up_names(options: &SetUp, level: Level) -> Vec<&'static str> {
     let has_sets = level >= Level::TABLE_SETS;
-    let groups: [(bool, &[&str]); 8] = [
+    let groups: [(bool, &[&str]); 9] = [
         (true, &TABLES),
         (options.products, views::sources_of(PRODUCTS)),
         (options.checkout, &CHECKOUT_TABLES),
@@ -46,6 +47,7 @@ pub fn set_up_names(options: &SetUp, level: Level) -> Vec<&'static str> {
         (has_sets || options.archived_stats, &[ARCHIVE_BY_USER]),
         (has_sets, &[ARCHIVE_STATS]),
         (options.index, &[INDEX_BY_TIME, INDEX_BY_STATUS, INDEX_OF_ARCHIVE]),
+        (has_sets && options.index, &[INDEX_BY_CHANGE]),
     ];
     groups.into_iter().filter(|(is_wanted, _)| *is_wanted).flat_map(|(_, names)| names.iter().copied()).collect()
 }
@@ -107,6 +109,7 @@ impl Shop {
         let level = tables.directory.level().level;
         let names = set_up_names(options, level);
         self.check_names(&tables, &names).await?;
+        let kept = options.keep.clone().map(KeptFields::new).transpose()?;
 
         let mut made = Vec::new();
         for name in names {
@@ -125,6 +128,9 @@ impl Shop {
             if !tables.has(ORDERS) {
                 Box::pin(self.upgrade()).await?;
             }
+        }
+        if let Some(kept) = kept.filter(|_| !options.dry_run) {
+            self.keep_in_erasures(&kept).await?;
         }
         Ok(made)
     }
@@ -199,7 +205,7 @@ impl Shop {
     }
 }
 
-fn made<T>(created: Result<T>) -> Result<Made> {
+pub fn made<T>(created: Result<T>) -> Result<Made> {
     match created {
         Ok(_) => Ok(Made::Created),
         // Another process has created the table or view at the same time.

@@ -6,16 +6,16 @@
 use serde_json::Value;
 use serde_json::json;
 use trivet_base::types::Level;
-use trivet_wire::orders::own_fields::{CREDIT_FIELD, CURRENCY_FIELD, FIXED};
+use trivet_wire::orders::own_fields::{CREDIT_FIELD, CURRENCY_FIELD, FIXED, LATE_PAYMENT_FIELD, REFUNDED_FIELD};
 use trivet_wire::orders::tables::{
-    ARCHIVE_BY_USER, ARCHIVE_STATS, INDEX_BY_STATUS, INDEX_BY_TIME, INDEX_OF_ARCHIVE, ORDERS, ORDERS_ARCHIVE,
-    ORDERS_BY_USER, PRODUCT_BASE, PRODUCT_PRICE, PRODUCT_SPEC, PRODUCTS, USER_STATS,
+    ARCHIVE_BY_USER, ARCHIVE_STATS, INDEX_BY_CHANGE, INDEX_BY_STATUS, INDEX_BY_TIME, INDEX_OF_ARCHIVE, ORDERS,
+    ORDERS_ARCHIVE, ORDERS_BY_USER, PRODUCT_BASE, PRODUCT_PRICE, PRODUCT_SPEC, PRODUCTS, USER_STATS,
 };
 
 use crate::merchant::index;
 
 /// The views that setups can create.
-pub const VIEWS: [&str; 8] = [
+pub const VIEWS: [&str; 9] = [
     ORDERS_BY_USER,
     USER_STATS,
     ARCHIVE_BY_USER,
@@ -24,6 +24,7 @@ pub const VIEWS: [&str; 8] = [
     INDEX_BY_TIME,
     INDEX_BY_STATUS,
     INDEX_OF_ARCHIVE,
+    INDEX_BY_CHANGE,
 ];
 /// The filter with which views skip the rows of earlier releases that are no orders.
 const ONLY_ORDERS: &str = "!key.startsWith('{')";
@@ -65,6 +66,7 @@ fn current(name: &str) -> Value {
         INDEX_BY_TIME => ("rekeyed", index::sources(ORDERS, "", json!("part"))),
         INDEX_BY_STATUS => ("rekeyed", index::sources(ORDERS, "", json!(["status", "part"]))),
         INDEX_OF_ARCHIVE => ("rekeyed", index::sources(ORDERS_ARCHIVE, "order.", json!(["order.status", "part"]))),
+        INDEX_BY_CHANGE => ("rekeyed", index::sources_by_change()),
         PRODUCTS => {
             let parts = [(PRODUCT_BASE, "base"), (PRODUCT_SPEC, "spec"), (PRODUCT_PRICE, "price")];
             let sources = parts.map(|(table, part)| json!({"table": table, "partition_by": "product_id", "as": part}));
@@ -76,40 +78,55 @@ fn current(name: &str) -> Value {
 }
 
 /// The totals of each user in each currency. `prefix` leads from a row of the table to its order.
+///
+/// One view has the refunds too, so that a reader sees each refund in `spent` and in `total_refunded`, or in neither.
 fn totals(name: &str, table: &str, prefix: &str) -> Value {
+    let is_void = is_void(prefix);
+    let by_amount = format!("coalesce({prefix}{REFUNDED_FIELD}, 0)");
+    let received = format!("coalesce({prefix}{LATE_PAYMENT_FIELD}, {prefix}amount + {by_amount})");
     json!({
         "name": name,
         "kind": "aggregate",
         "on_bad_document": "skip",
         "sources": [{
             "table": table,
-            "where": format!("doc.{prefix}status != 'cancelled' && doc.{prefix}status != 'refunded'"),
+            "where": format!("doc.{prefix}status != 'cancelled' || has(doc.{prefix}{REFUNDED_FIELD})"),
             "partition_by": format!("{prefix}user_id"),
             "group_by": [format!("{prefix}{CURRENCY_FIELD}")],
         }],
         "aggregates": {
-            "orders": "count",
-            "spent": format!("sum({prefix}amount)"),
-            "first": format!("min({prefix}created_ms)"),
-            "last": format!("max({prefix}created_ms)"),
-            CREDIT_FIELD: format!("sum({prefix}{CREDIT_FIELD})"),
+            "orders": format!("sum({is_void} ? 0 : 1)"),
+            "spent": format!("sum({is_void} ? 0 : {prefix}amount)"),
+            "first": format!("min({is_void} ? null : {prefix}created_ms)"),
+            "last": format!("max({is_void} ? null : {prefix}created_ms)"),
+            CREDIT_FIELD: format!("sum({is_void} ? 0 : coalesce({prefix}{CREDIT_FIELD}, 0))"),
+            "total_refunded": format!("sum({prefix}status == 'refunded' ? {received} : {by_amount})"),
         },
     })
 }
 
-/// The setting of its source that the previous form of a view lacks.
-fn added_setting(name: &str) -> Option<&'static str> {
-    match name {
-        USER_STATS => Some("group_by"),
-        ARCHIVE_BY_USER => Some("order_by"),
-        _ => None,
-    }
+/// The test for an order that adds only its refunds to the totals. One with a late payment is no sale while it is `refunding`.
+fn is_void(prefix: &str) -> String {
+    format!("{prefix}status in ['cancelled', 'refunded'] || coalesce({prefix}{LATE_PAYMENT_FIELD}, 0) > 0")
 }
 
 fn previous_form(name: &str) -> Value {
     let mut definition = current(name);
-    if let Some((source, setting)) = definition["sources"][0].as_object_mut().zip(added_setting(name)) {
-        source.remove(setting);
+    let source = definition["sources"][0].as_object_mut().expect("a source is an object");
+    match name {
+        ARCHIVE_BY_USER => drop(source.remove("order_by")),
+        USER_STATS => {
+            source.remove("group_by");
+            source.insert("where".to_owned(), "doc.status != 'cancelled' && doc.status != 'refunded'".into());
+            definition["aggregates"] = json!({
+                "orders": "count",
+                "spent": "sum(amount)",
+                "first": "min(created_ms)",
+                "last": "max(created_ms)",
+                CREDIT_FIELD: format!("sum({CREDIT_FIELD})"),
+            });
+        }
+        _ => {}
     }
     definition
 }
@@ -119,6 +136,7 @@ pub fn sources_of(name: &str) -> &'static [&'static str] {
     match name {
         PRODUCTS => &[PRODUCT_BASE, PRODUCT_SPEC, PRODUCT_PRICE],
         ARCHIVE_BY_USER | ARCHIVE_STATS | INDEX_OF_ARCHIVE => &[ORDERS_ARCHIVE],
+        INDEX_BY_CHANGE => &[ORDERS, ORDERS_ARCHIVE],
         _ => &[ORDERS],
     }
 }
@@ -152,7 +170,7 @@ fn difference(needed: &Value, found: &Value, sources: &[&str]) -> Option<String>
         if filter_of(source) != filter_of(found) {
             return other("where");
         }
-        let mut fields = ["partition_by", "group_by", "order_by", "as"].into_iter();
+        let mut fields = ["partition_by", "group_by", "order_by", "as", "with_changed_ms"].into_iter();
         if let Some(field) = fields.find(|field| source[*field] != found[*field]) {
             return other(field);
         }
@@ -213,15 +231,33 @@ pub fn upgraded_view(definition: &str) -> Option<String> {
 /// Like [`upgraded_view`], for a definition that is known to be in its previous form.
 pub fn in_current_form(name: &str, definition: &str) -> String {
     let needed = current(name);
-    let setting = added_setting(name).expect("only two views have a previous form");
     let mut found: Value = serde_json::from_str(definition).expect("the definition was read before");
+    let settings: &[&str] = if name == USER_STATS { &["group_by", "where"] } else { &["order_by"] };
+    for setting in settings {
+        found["sources"][0][setting] = needed["sources"][0][setting].clone();
+    }
 
-    found["sources"][0][setting] = needed["sources"][0][setting].clone();
+    // The view now reads the refunded orders too. The aggregates of its users keep their meaning.
+    let own_aggregates = found.get_mut("aggregates").and_then(Value::as_object_mut).into_iter().flatten();
+    for (_, function) in own_aggregates {
+        *function = without_void_orders(function.as_str().unwrap_or_default()).into();
+    }
+
     found["whole_transactions"] = false.into();
     for (aggregate, function) in needed["aggregates"].as_object().into_iter().flatten() {
         found["aggregates"][aggregate] = function.clone();
     }
     found.to_string()
+}
+
+/// An aggregate that ignores cancelled and refunded orders. `? :` binds weakest, so the argument needs no parentheses.
+fn without_void_orders(aggregate: &str) -> String {
+    let unless_void = format!("({} ? null : ", is_void(""));
+    let aggregate = if aggregate.trim() == "count" { "count(1)" } else { aggregate };
+    let functions = ["count", "count_distinct", "sum", "avg", "min", "max"];
+    functions
+        .iter()
+        .fold(aggregate.to_owned(), |text, name| text.replace(&format!("{name}("), &[name, &*unless_void].concat()))
 }
 
 #[cfg(test)]
@@ -256,7 +292,7 @@ mod tests {
         old["aggregates"]["largest"] = "max(amount)".into();
         for (name, old) in [(USER_STATS, old), (ARCHIVE_BY_USER, definition_at(Level::PREVIOUS, ARCHIVE_BY_USER))] {
             let new = upgraded_view(&canonical(&old)).expect("a previous form");
-            assert_eq!(new.contains("max(amount)"), name == USER_STATS, "{new}");
+            assert_eq!(new.contains(&format!("max({} ? null : amount)", is_void(""))), name == USER_STATS, "{new}");
             assert_eq!(fit(name, &Definition::parse(&new).expect("valid").to_json(), sources_of(name)), Fit::Current);
         }
     }

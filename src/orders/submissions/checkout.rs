@@ -3,7 +3,7 @@
 //! ```text
 //! orders, order_keys     the three rows of a submission (`create`)   each only if absent
 //! product_stock          PRODUCT                                     minus the quantity, not below 0
-//! user_balances          USER                                        minus the debit, not below 0
+//! user_balances          USER or {USER}/CURRENCY (`balances`)        minus the debit, not below 0
 //! queue.order_timeouts   a job that is due at the end of the time to pay
 //! queue.NAME             the caller's jobs
 //! ```
@@ -19,7 +19,8 @@ use trivet_wire::orders::{CheckedOut, Checkout, CheckoutJob, Created, Found, ids
 
 use super::create::{ATTEMPTS_MAX, mismatch};
 use crate::changes::stock::TakenStock;
-use crate::rows::reservation::{CLAIM_CONDITION, RESERVATION_CONDITION};
+use crate::rows::keys;
+use crate::rows::reservation::{CLAIM_CONDITION, ERASED_CONDITION, RESERVATION_CONDITION};
 use crate::rows::reservation::{Reservation, Submitted};
 use crate::timeouts::timeout_job;
 use crate::{Shop, checkout_hint};
@@ -41,7 +42,8 @@ impl Shop {
 
     async fn check_out(&self, checkout: &Checkout) -> Result<Answer<CheckedOut>> {
         let new = &checkout.order;
-        let taken = TakenStock::new(&new.submission.items, &checkout.fields, &new.submission.user_id, checkout.debit);
+        let user_id = &new.submission.user_id;
+        let mut taken = TakenStock::new(&new.submission.items, &checkout.fields, user_id.clone(), checkout.debit);
         // A commit creates missing queues. So fail before it if the cluster is not set up for checkouts.
         if !self.tables().has(PRODUCT_STOCK) {
             self.table(PRODUCT_STOCK).get(new.submission.items[0].product_id.clone()).await?;
@@ -51,18 +53,22 @@ impl Shop {
         // without effect names the best seller first.
         let best_seller = self.shared.recent_sales.add(taken.products.keys().map(String::as_str));
         let anchor = taken.products.keys().nth(best_seller).filter(|_| best_seller > 0).map(|id| adding_nothing(id));
-        let takings: Vec<_> = anchor.into_iter().chain(taken.taking()).collect();
         let first_taking = usize::from(best_seller > 0);
-
-        let request_owner = self.id_owner.as_deref();
-        let debit = Some(checkout.debit);
-        let submitted = Submitted { new, fields: &checkout.fields, request_owner, imported: false, debit };
 
         let mut claims = true;
         for _ in 0..ATTEMPTS_MAX {
-            let order = submitted.order(self.id_beside_its_timeout(&new.submission.user_id), self.now_ms());
-            let mut transaction =
-                self.noting_taken(self.creating(submitted, &order, claims)?, &order.order_id, &taken)?;
+            let payer = self.payer_of(checkout).await?;
+            let balance_currency = payer.currency.as_deref();
+            taken.balance = keys::balance(user_id, balance_currency);
+            let takings: Vec<_> = anchor.iter().cloned().chain(taken.taking()).collect();
+
+            let request_owner = self.id_owner.as_deref();
+            let debit = Some(checkout.debit);
+            let submitted =
+                Submitted { new, fields: &checkout.fields, request_owner, imported: false, debit, balance_currency };
+            let order = submitted.order(self.id_beside_its_timeout(user_id), self.now_ms());
+            let transaction = payer.noted_in(self.creating(submitted, &order, claims)?, user_id);
+            let mut transaction = self.noting_taken(transaction, &order.order_id, &taken)?;
             transaction.operations.splice(..0, takings.iter().cloned());
 
             let jobs = self.jobs(checkout, &order.order_id)?;
@@ -73,15 +79,18 @@ impl Shop {
             let current = outcome.observed.and_then(|observed| observed.current);
             let body = match (failed, current) {
                 _ if outcome.applied => {
-                    let found = Found { order, version: outcome.timestamp, archived: false };
+                    let found = Found::live(order, outcome.timestamp);
                     CheckedOut::Ordered(Box::new(Created { found, duplicate: false }))
                 }
-                (Some(Failed::Condition(RESERVATION_CONDITION)), Some(row)) => {
+                (Some(Failed::Condition(RESERVATION_CONDITION | ERASED_CONDITION)), Some(row)) => {
                     let Answer { header, body } =
                         Box::pin(self.submitted_before(submitted, &Reservation::decode(&row.value)?)).await?;
                     return Ok(Answer { header, body: CheckedOut::Ordered(Box::new(body)) });
                 }
-                (Some(Failed::Condition(CLAIM_CONDITION)), Some(row)) if !submitted.has_claim(&row.value)? => {
+                // Without a claim, the note on the balance has this index.
+                (Some(Failed::Condition(CLAIM_CONDITION)), Some(row))
+                    if claims && !submitted.has_claim(&row.value)? =>
+                {
                     return Err(mismatch());
                 }
                 (Some(Failed::Condition(CLAIM_CONDITION)), _) => {
@@ -95,7 +104,7 @@ impl Shop {
                         None => CheckedOut::BalanceTooLow { available },
                     }
                 }
-                // An order or a job has this order id.
+                // An order or a job has this order id, or the plain balance has just got its currency.
                 _ => continue,
             };
             return Ok(Answer { header, body });

@@ -15,7 +15,7 @@ use trivet_wire::orders::tables::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE};
 use trivet_wire::orders::{Created, Found, NewOrder, OwnFields, ids};
 
 use crate::reads::{check_business_key, unknown_order};
-use crate::rows::reservation::{CLAIM_CONDITION, RESERVATION_CONDITION};
+use crate::rows::reservation::{CLAIM_CONDITION, ERASED_CONDITION, RESERVATION_CONDITION};
 use crate::rows::reservation::{Reservation, Submitted};
 use crate::rows::{document, keys};
 use crate::{Shop, setup_hint};
@@ -41,7 +41,14 @@ impl Shop {
         }
 
         let request_owner = self.id_owner.as_deref();
-        let submitted = Submitted { new: &new, fields: &fields, request_owner, imported: false, debit: None };
+        let submitted = Submitted {
+            new: &new,
+            fields: &fields,
+            request_owner,
+            imported: false,
+            debit: None,
+            balance_currency: None,
+        };
         self.critical(&new.submission.user_id).submit(submitted).await.map_err(setup_hint)
     }
 
@@ -57,13 +64,13 @@ impl Shop {
             let order = submitted.order(ids::new_order_id(&submitted.new.submission.user_id), self.now_ms());
             let Answer { header, body: outcome } = self.commit(self.creating(submitted, &order, claims)?, &[]).await?;
             if outcome.applied {
-                let found = Found { order, version: outcome.timestamp, archived: false };
+                let found = Found::live(order, outcome.timestamp);
                 return Ok(Answer { header, body: Created { found, duplicate: false } });
             }
 
             match outcome.observed.map(|observed| (observed.condition as usize, observed.current)) {
                 // Boxed, so that this rare path does not enlarge the future of every submission.
-                Some((RESERVATION_CONDITION, Some(row))) => {
+                Some((RESERVATION_CONDITION | ERASED_CONDITION, Some(row))) => {
                     return Box::pin(self.submitted_before(submitted, &Reservation::decode(&row.value)?)).await;
                 }
                 Some((CLAIM_CONDITION, Some(row))) if !submitted.has_claim(&row.value)? => return Err(mismatch()),

@@ -13,11 +13,14 @@ use futures::future::try_join_all;
 use serde_json::Value;
 use trivet_base::types::{Action, Error, Reason, Result, Test, Transaction, Versioned};
 use trivet_wire::orders::checks::{check_document_count, check_order_id, check_readable_document};
-use trivet_wire::orders::own_fields::{CHANGES_FIELD, CREDIT_FIELD, REFUNDED_FIELD, STEPS_FIELD};
+use trivet_wire::orders::own_fields::{
+    CHANGED_FIELD, CHANGES_FIELD, CREDIT_FIELD, LATE_PAYMENT_FIELD, MONEY_FIELD, REFUNDED_FIELD, RETURNED_FIELD,
+    STEPS_FIELD,
+};
 use trivet_wire::orders::tables::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE};
 use trivet_wire::orders::{Amount, Change, ImportOutcome, Imported, NewOrder, Order, OwnFields, Status, Submission};
 
-use crate::rows::reservation::{Reservation, Submitted};
+use crate::rows::reservation::{Reservation, Submitted, erased_key};
 use crate::rows::{document, keys};
 use crate::submissions::flaws;
 use crate::{Shop, archive, setup_hint};
@@ -27,7 +30,7 @@ const WHY_CHARS_MAX: usize = 200;
 /// The request id in the reservations of imported orders.
 const IMPORT_REQUEST: &str = "import";
 /// A transaction takes no further order once it has this many conditions and operations, or this many bytes.
-const PARTS_MAX: usize = 160;
+const PARTS_MAX: usize = 192;
 const BYTES_MAX: usize = 512 << 10;
 /// Maximum number of rounds in one call. Each settles at least one document, unless other writes interfere.
 const ROUNDS_MAX: usize = 2 * trivet_wire::orders::checks::IMPORT_DOCUMENTS_MAX;
@@ -43,8 +46,8 @@ pub struct CheckedImport {
 
 impl CheckedImport {
     /// Checks a document as a submission is checked, without a cluster. The error says what is wrong.
-    pub fn new(document: Bytes, now_ms: u64) -> std::result::Result<CheckedImport, String> {
-        let order: Order = serde_json::from_slice(&document).map_err(|error| {
+    pub fn new(mut document: Bytes, now_ms: u64) -> std::result::Result<CheckedImport, String> {
+        let mut order: Order = serde_json::from_slice(&document).map_err(|error| {
             let why = flaws::wrong_field(&document).unwrap_or_else(|| error.to_string());
             let why: String = why.chars().take(WHY_CHARS_MAX).collect();
             format!("not a valid order: {why}")
@@ -52,6 +55,14 @@ impl CheckedImport {
         // The parser does not look into the fields that it skips.
         let text = std::str::from_utf8(&document).map_err(|_| "a field is not in UTF-8: convert the document")?;
         check_readable_document(text).map_err(|why| format!("a field {why}"))?;
+
+        // An export has added these fields, and they would go out of date.
+        if order.fields.get(MONEY_FIELD).or(order.fields.get(CHANGED_FIELD)).is_some() {
+            let exported = order.clone();
+            order.fields.remove(MONEY_FIELD);
+            order.fields.remove(CHANGED_FIELD);
+            document = document::rewritten(&document, &exported, &order, None).map_err(|error| error.message)?;
+        }
 
         let (new, fields) = submission_of(&order, now_ms)?;
         Ok(CheckedImport { document, order, new, fields })
@@ -74,6 +85,8 @@ struct PresentRows {
     live: Option<Versioned>,
     archived: Option<Versioned>,
     reservation: Option<Versioned>,
+    /// The reservation under the digest of the business key.
+    erased: Option<Versioned>,
 }
 
 /// What one document needs: a transaction, which can be empty, and the outcome once that is applied.
@@ -134,13 +147,17 @@ impl Shop {
         let live = self.table(ORDERS).batch_get(&ids).await?;
         let archived = self.table(ORDERS_ARCHIVE).batch_get(&ids).await?;
         let reservations = self.table(ORDER_KEYS).batch_get(&business_keys).await?;
+        let erased_keys =
+            Vec::from_iter(orders.iter().map(|order| keys::reservation(&erased_key(&order.business_key))));
+        let erased = self.table(ORDER_KEYS).batch_get(&erased_keys).await?;
 
-        let all = live.into_iter().zip(archived).zip(reservations);
+        let all = live.into_iter().zip(archived).zip(reservations).zip(erased);
         Ok(all
-            .map(|((live, archived), key)| PresentRows {
+            .map(|(((live, archived), key), erased)| PresentRows {
                 live: live.body,
                 archived: archived.body,
                 reservation: key.body,
+                erased: erased.body,
             })
             .collect())
     }
@@ -150,13 +167,18 @@ impl Shop {
         let id = &order.order_id;
         let plan = |transaction, outcome| Ok(ImportPlan { place, transaction, outcome });
 
-        let reserved = present.reservation.as_ref().and_then(|row| Reservation::decode(&row.value).ok());
+        let reserved = present.reservation.as_ref().or(present.erased.as_ref());
+        let reserved = reserved.and_then(|row| Reservation::decode(&row.value).ok());
         if let Some(other) = reserved.as_ref().map(|reserved| &reserved.order_id).filter(|other| *other != id) {
             return plan(
                 Transaction::default(),
                 rejected(format!("the business key of order {id} belongs to order {other}")),
             );
         }
+        if present.erased.is_some() {
+            return plan(Transaction::default(), ImportOutcome::of(Imported::Present));
+        }
+
         let live = present.live.as_ref().and_then(|row| document::decode::<Order>(ORDERS, &row.value).ok());
         let existing = live.or_else(|| Some(archive::read(&present.archived.as_ref()?.value).ok()?.order));
         if existing.as_ref().is_some_and(|existing| existing.business_key != order.business_key) {
@@ -166,6 +188,7 @@ impl Shop {
         let unchanged = |row: &Option<Versioned>| row.as_ref().map_or(Test::Absent, |row| Test::Version(row.timestamp));
         let key = keys::reservation(&order.business_key);
         let mut transaction = Transaction::default().when(ORDER_KEYS, key.clone(), unchanged(&present.reservation));
+        transaction = transaction.when(ORDER_KEYS, keys::reservation(&erased_key(&order.business_key)), Test::Absent);
         let mut outcome = ImportOutcome::of(Imported::Written);
         if let Some(existing) = existing {
             outcome.imported = Imported::Present;
@@ -184,7 +207,8 @@ impl Shop {
         }
 
         if reserved.is_none() {
-            let submitted = Submitted { new, fields, request_owner: None, imported: true, debit: None };
+            let submitted =
+                Submitted { new, fields, request_owner: None, imported: true, debit: None, balance_currency: None };
             transaction = transaction.then(ORDER_KEYS, key, document::put(self.reservation_row(submitted, order)?));
         }
         plan(if transaction.operations.is_empty() { Transaction::default() } else { transaction }, outcome)
@@ -288,6 +312,8 @@ fn imported_fields(order: &Order) -> Result<OwnFields, String> {
         order.service_field::<Amount>(REFUNDED_FIELD)?;
         order.service_field::<BTreeMap<Status, String>>(STEPS_FIELD)?;
         order.service_field::<Vec<Change>>(CHANGES_FIELD)?;
+        order.service_field::<BTreeMap<String, u64>>(RETURNED_FIELD)?;
+        order.service_field::<Amount>(LATE_PAYMENT_FIELD)?;
         order.fields.check_currency()?;
 
         let mut kept = OwnFields::default();

@@ -93,8 +93,9 @@ async fn an_invalid_checkout_writes_nothing() {
         refused(store.checkout(&wrong).await, Reason::InvalidRequest);
     }
     assert_eq!(store.writes(), 0);
-    // Three rows with conditions, what is taken, the balance, the best seller, the products, and the jobs with the timeout.
-    const { assert!(6 + 1 + 1 + 1 + CHECKOUT_PRODUCTS_MAX + 4 * (CHECKOUT_JOBS_MAX + 1) <= TRANSACTION_OPERATIONS_MAX) };
+    // Four rows with conditions, the erased key, what is taken, the balance, the best seller, the products, and the jobs with
+    // the timeout.
+    const { assert!(8 + 1 + 1 + 1 + 1 + CHECKOUT_PRODUCTS_MAX + 4 * (CHECKOUT_JOBS_MAX + 1) <= TRANSACTION_OPERATIONS_MAX) };
 }
 
 #[tokio::test(start_paused = true)]

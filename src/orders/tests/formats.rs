@@ -51,7 +51,10 @@ fn digests_are_stable() {
     let plain = (new_order("r-1", "cart-1"), OwnFields::default());
     let cases = [(&plain, false, PLAIN), (&plain, true, IMPORTED), (&detailed_order(), false, DETAILED)];
     for ((new, fields), imported, expected) in cases {
-        assert_eq!(Submitted { new, fields, request_owner: None, imported, debit: None }.digest(), expected);
+        assert_eq!(
+            Submitted { new, fields, request_owner: None, imported, debit: None, balance_currency: None }.digest(),
+            expected
+        );
     }
 }
 

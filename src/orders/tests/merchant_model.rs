@@ -12,6 +12,7 @@ use trivet_wire::orders::{
 };
 
 use super::*;
+use crate::upgrade::Format;
 
 const SEEDS: u64 = 4;
 const STEPS: usize = 90;
@@ -31,8 +32,31 @@ struct NaiveOrder {
     created_ms: u64,
     currency: Option<&'static str>,
     amount: u64,
+    /// The sum of all refunds.
+    refunded: u64,
     credit: u64,
     is_archived: bool,
+}
+
+impl NaiveOrder {
+    fn names(&self, user: &str) -> bool {
+        self.user == user || self.former_users.contains(user)
+    }
+
+    fn refund(&mut self, part: u64) {
+        self.amount -= part;
+        self.refunded += part;
+        if self.amount == 0 {
+            self.status = Status::Refunded;
+        }
+    }
+
+    fn enter(&mut self, status: Status) {
+        self.status = status;
+        if status == Status::Refunded {
+            self.refunded += self.amount;
+        }
+    }
 }
 
 /// A shop, and the orders that it must have.
@@ -94,6 +118,7 @@ impl<R: FnMut(u64) -> u64> Model<R> {
             created_ms,
             currency,
             amount,
+            refunded: 0,
             credit,
             is_archived,
         });
@@ -118,10 +143,26 @@ impl<R: FnMut(u64) -> u64> Model<R> {
             _ => update.moving_to(to.as_str()),
         };
         match (self.store.orders.update(&update).await, kind) {
-            (Err(error), _) => assert_eq!(error.reason, trivet_base::types::Reason::PreconditionFailed, "{error}"),
+            (Err(error), _) => assert_eq!(error.reason, Reason::PreconditionFailed, "{error}"),
             (Ok(_), 0) => order.former_users.extend([std::mem::replace(&mut order.user, user.to_owned())]),
-            (Ok(_), 1) => order.amount -= 150,
-            (Ok(_), _) => order.status = to,
+            (Ok(_), 1) => order.refund(150),
+            (Ok(_), _) => order.enter(to),
+        }
+    }
+
+    /// Leads the orders of a user to a closed status.
+    async fn close_orders_of(&mut self, user: &str) {
+        for order in self.orders.iter_mut().filter(|order| order.names(user)) {
+            while !order.status.is_closed() {
+                let to = match order.status {
+                    Status::AwaitingPayment => Status::Cancelled,
+                    Status::Paid => Status::Shipped,
+                    Status::Shipped => Status::Completed,
+                    _ => Status::Refunded,
+                };
+                self.store.lead(&order.id, &[to.as_str()]).await;
+                order.enter(to);
+            }
         }
     }
 
@@ -148,23 +189,26 @@ impl<R: FnMut(u64) -> u64> Model<R> {
 
     async fn erase(&mut self) {
         let user = self.pick(&USERS);
-        let names_user = |order: &NaiveOrder| order.user == user || order.former_users.contains(user);
-        let expected = sorted(self.orders.iter().filter(|order| names_user(order)).map(|order| order.id.clone()));
-
-        let mut new_user = None;
-        for mut params in [EraseParams::of(user).dry_run(), EraseParams::of(user)] {
-            let mut ids = Vec::new();
-            loop {
-                let erased = self.store.orders.erase(&params).await.expect(&self.context).body;
-                ids.extend(erased.order_ids);
-                new_user = erased.new_user_id;
-                params.page_token = erased.page_token;
-                if params.page_token.is_none() {
-                    break;
-                }
-            }
-            assert_eq!(sorted(ids), expected, "{}: {params:?}", self.context);
+        let before = self.store.contents();
+        if self.store.orders.format().await != Ok(Format::Current) {
+            self.store.erase(EraseParams::of(user)).await.expect_err("the previous release would miss the erased keys");
+            return assert_eq!(self.store.contents(), before, "{}", self.context);
         }
+
+        let named = || self.orders.iter().filter(|order| order.names(user));
+        let expected = sorted(named().map(|order| order.id.clone()));
+        let open = named().filter(|order| !order.status.is_closed()).count();
+        let planned = self.store.erase(EraseParams::of(user).dry_run()).await.expect(&self.context);
+        assert_eq!((&sorted(planned.order_ids), planned.open as usize), (&expected, open), "{}", self.context);
+        if open > 0 {
+            refused(self.store.erase(EraseParams::of(user)).await, Reason::PreconditionFailed);
+        }
+        assert_eq!(self.store.contents(), before, "{}", self.context);
+
+        self.close_orders_of(user).await;
+        let erased = self.store.erase(EraseParams::of(user)).await.expect(&self.context);
+        assert_eq!(sorted(erased.order_ids), expected, "{}", self.context);
+        let new_user = erased.new_user_id;
 
         for order in &mut self.orders {
             order.former_users.remove(user);
@@ -185,39 +229,45 @@ impl<R: FnMut(u64) -> u64> Model<R> {
     async fn check_totals(&self, user: &str, with_archived: bool) {
         let mut params = TotalsParams::of(user, ReadLevel::Linearizable);
         params.with_archived = Some(with_archived);
-        let Totals { stats, credited, currency, currencies, .. } =
+        let Totals { stats, credited, currency, currencies, total_refunded, .. } =
             self.store.orders.totals(&params).await.expect(&self.context).body;
 
         let mut counted = Vec::from_iter(self.orders.iter().filter(|order| order.user == user));
-        counted.retain(|it| {
-            (with_archived || !it.is_archived) && ![Status::Cancelled, Status::Refunded].contains(&it.status)
-        });
+        counted.retain(|it| (with_archived || !it.is_archived) && it.status != Status::Cancelled);
+        let mut sums: BTreeMap<Option<&str>, (u64, i128, i128, i128)> = BTreeMap::new();
+        for order in &counted {
+            sums.entry(order.currency).or_default().3 += i128::from(order.refunded);
+        }
+
+        counted.retain(|order| order.status != Status::Refunded);
         let times = || counted.iter().map(|order| order.created_ms);
         let expected = (counted.len() as u64, times().min(), times().max());
         assert_eq!((stats.orders, stats.first_ms, stats.last_ms), expected, "{}", self.context);
 
-        let mut sums: BTreeMap<Option<&str>, (u64, i128, i128)> = BTreeMap::new();
         for order in &counted {
-            let (orders, spent, credit) = sums.entry(order.currency).or_default();
+            let (orders, spent, credit, _) = sums.entry(order.currency).or_default();
             *orders += 1;
             *spent += i128::from(order.amount);
             *credit += i128::from(order.credit);
         }
         let is_newest = |it: &&NaiveOrder| Some(it.created_ms) == stats.last_ms && it.currency == currency.as_deref();
         assert!(counted.is_empty() || counted.iter().any(is_newest), "{}", self.context);
-        let (_, spent, credit) = sums.get(&currency.as_deref()).copied().unwrap_or_default();
+        let (_, spent, credit, refunded) = sums.get(&currency.as_deref()).copied().unwrap_or_default();
         assert_eq!(
-            (stats.spent, credited),
-            (sum_of_hundredths(spent), Some(sum_of_hundredths(credit))),
+            [Some(stats.spent), credited, total_refunded],
+            [spent, credit, refunded].map(|sum| Some(sum_of_hundredths(sum))),
             "{}",
             self.context
         );
 
         let has_currencies = sums.keys().any(Option::is_some);
-        let expected = sums.into_iter().filter(|_| has_currencies).map(|(currency, (orders, spent, credit))| {
-            (currency.map(str::to_owned), orders, [spent, credit, spent - credit].map(sum_of_hundredths))
-        });
-        let found = currencies.into_iter().map(|it| (it.currency, it.orders, [it.spent, it.credited, it.net]));
+        let expected =
+            sums.into_iter().filter(|_| has_currencies).map(|(currency, (orders, spent, credit, refunded))| {
+                (currency.map(str::to_owned), orders, [spent, credit, spent - credit, refunded].map(sum_of_hundredths))
+            });
+        let found = currencies
+            .into_iter()
+            .map(|it| (it.currency, it.orders, [it.spent, it.credited, it.net, it.total_refunded]));
         assert_eq!(Vec::from_iter(found), Vec::from_iter(expected), "{}", self.context);
     }
 

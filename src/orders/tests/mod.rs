@@ -4,7 +4,9 @@ mod archiving;
 mod checking_out;
 mod courses;
 mod creating;
+mod currencies;
 mod encoding;
+mod erasing;
 mod formats;
 mod ids;
 mod importing;
@@ -13,19 +15,25 @@ mod model;
 mod moving;
 mod odd_fields;
 mod own_process;
+mod paying_late;
 mod reading;
+mod refunding;
 mod replaying;
 mod store;
+mod syncing;
 mod updating;
 mod upgrading;
 
+use std::time::Duration;
+
 use prost::Message;
-use trivet_base::types::{Answer, Level, Result};
+use trivet_base::runtime::simulation;
+use trivet_base::types::{Answer, Level, ReadLevel, Reason, Result};
 use trivet_wire::orders::encoded_page::encode_page;
 use trivet_wire::orders::tables::{ORDER_KEYS, PRODUCT_STOCK, USER_BALANCES};
 use trivet_wire::orders::{
-    Amount, CheckedOut, Checkout, Created, Item, ListParams, Listed, Move, Moved, NewOrder, OwnFields, Status,
-    Submission, TransitionParams,
+    Amount, CheckedOut, Checkout, Created, EraseParams, Erased, Found, Item, ListParams, Listed, Move, Moved, NewOrder,
+    Order, OwnFields, SetUp, Status, Submission, Totals, TotalsParams, TransitionParams, Update,
 };
 use trivet_wire::proto::orders::v1;
 
@@ -44,6 +52,11 @@ fn numbers(mut state: u64) -> impl FnMut(u64) -> u64 {
     }
 }
 
+/// Seeds the random numbers of the service too, such as the first lane of a queue, until the result is dropped.
+fn seed_service(seed: u64) -> simulation::Entered {
+    simulation::enter(simulation::Settings { seed, wall_ms: NOW_MS, put_off_per_mille: 0 })
+}
+
 impl Fault {
     fn any(random: &mut impl FnMut(u64) -> u64) -> Fault {
         [Fault::Lost, Fault::Unanswered][random(2) as usize]
@@ -56,6 +69,20 @@ fn ordered(result: Result<CheckedOut>) -> Created {
         Ok(CheckedOut::Ordered(created)) => *created,
         other => panic!("no order: {other:?}"),
     }
+}
+
+fn amount(text: &str) -> Amount {
+    Amount::parse(text).expect("an amount")
+}
+
+fn fields(json: &str) -> OwnFields {
+    OwnFields::parse(json).expect("an object")
+}
+
+/// What was ordered, received, refunded and kept, in hundredths.
+fn money_of(order: &Order) -> [u64; 4] {
+    let money = order.money();
+    [money.ordered, money.received, money.total_refunded, money.kept].map(Amount::hundredths)
 }
 
 /// A submission with this request id and business key.
@@ -166,6 +193,66 @@ impl Store {
 
     async fn transition(&self, params: &TransitionParams) -> Result<Moved> {
         self.orders.transition(&params.into()).await.map(|answer| answer.body)
+    }
+
+    async fn update(&self, update: &Update) -> Result<Order> {
+        self.orders.update(update).await.map(|answer| answer.body.found.order)
+    }
+
+    /// Moves an order through these places. The name of each is its request id.
+    async fn lead(&self, id: &str, way: &[&str]) {
+        for to in way {
+            self.update(&Update::new(id, to, "shop").moving_to(to)).await.expect("allowed");
+        }
+    }
+
+    /// Checks that an order refuses a request, and that no row changes. Returns the message.
+    async fn refuses(&self, update: &Update) -> String {
+        let before = self.contents();
+        let error = self.update(update).await.expect_err("refused");
+        assert_eq!(Found::of_refusal(&error), Some(self.found(&update.order_id).await), "{error}");
+        assert_eq!((error.reason, self.contents()), (Reason::PreconditionFailed, before), "{error}");
+        error.message
+    }
+
+    async fn found(&self, id: &str) -> Found {
+        self.orders.get(id, ReadLevel::Linearizable).await.expect("found").body
+    }
+
+    async fn totals(&self, user_id: &str) -> Totals {
+        self.orders.totals(&TotalsParams::of(user_id, ReadLevel::Linearizable)).await.expect("counted").body
+    }
+
+    /// Lets the time to pay of all checkouts end.
+    async fn time_out(&self) {
+        self.pass_ms(2 * 3_600_000);
+        self.orders.expire(Duration::ZERO).await.expect("no fault");
+    }
+
+    /// Names the own fields that erasures keep.
+    async fn keep(&self, paths: &[&str]) {
+        let keep = Some(paths.iter().map(|path| (*path).to_owned()).collect());
+        self.orders.set_up(&SetUp { keep, ..SetUp::default() }).await.expect("set up");
+    }
+
+    /// Makes all calls of an erasure.
+    async fn erase(&self, mut params: EraseParams) -> Result<Erased> {
+        let mut erased = Erased::default();
+        loop {
+            erased.add(self.orders.erase(&params).await?.body);
+            params.page_token.clone_from(&erased.page_token);
+            if params.page_token.is_none() {
+                return Ok(erased);
+            }
+        }
+    }
+
+    /// The rows that have a text in their key or value. The balances are the shop's own rows, so they do not count.
+    fn rows_with(&self, text: &str) -> Vec<(String, bytes::Bytes, bytes::Bytes)> {
+        let has_text = |bytes: &[u8]| memchr::memmem::find(bytes, text.as_bytes()).is_some();
+        let mut rows = self.contents();
+        rows.retain(|(table, key, value)| table != USER_BALANCES && (has_text(key) || has_text(value)));
+        rows
     }
 
     /// Creates an order and moves it through these statuses. Returns its id.

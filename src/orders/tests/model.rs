@@ -52,6 +52,7 @@ async fn left(store: &Store, keeps: impl Fn(&Order) -> bool) -> [i64; 3] {
 async fn stock_and_balance_equal_a_count_of_the_orders_after_any_sequence() {
     let mut results = Vec::new();
     for course in Course::all(SEEDS, STEPS) {
+        let _seeded = seed_service(course.seed);
         let mut random = numbers(course.seed);
         let store = Store::shop_at(course.level, START).await;
 
@@ -145,10 +146,15 @@ struct NaiveOrder {
 }
 
 impl NaiveOrder {
+    fn rejected(self, to: Status) -> Option<NaiveOrder> {
+        let is_allowed = self.place.1 == Status::Refunding && to == self.before_refund.1;
+        is_allowed.then_some(NaiveOrder { place: self.before_refund, ..self })
+    }
+
     fn moved(self, to: (&'static str, Status), has_steps: bool) -> Option<NaiveOrder> {
         let (from, status) = self.place;
-        if status == Status::Refunding && to.0 == self.before_refund.1.as_str() {
-            return Some(NaiveOrder { place: self.before_refund, ..self });
+        if status == Status::Paid && to.1 == Status::Shipped && self.hundredths == 0 {
+            return None;
         }
 
         let is_allowed = match (from, to.0) {
@@ -200,7 +206,10 @@ async fn an_order_equals_a_naive_one_after_any_sequence_of_updates() {
                     store.orders.set_steps(if has_steps { shop_steps() } else { Steps::default() }).await.expect("set");
                 }
                 1..=3 => {
-                    let expected = naive.moved((to.1.as_str(), to.1), false);
+                    // The earliest releases reject a refund by a plain move, and ship whatever the amount is.
+                    let moved = NaiveOrder { hundredths: 1, ..naive }.moved((to.1.as_str(), to.1), false);
+                    let moved = moved.map(|moved| NaiveOrder { hundredths: naive.hundredths, ..moved });
+                    let expected = naive.rejected(to.1).or(moved);
                     assert_eq!(
                         store.direct(|tables| tables.move_only_status(&id, to.1)),
                         expected.is_some(),
@@ -219,9 +228,14 @@ async fn an_order_equals_a_naive_one_after_any_sequence_of_updates() {
                         let part = 125 * (1 + random(4));
                         (update.refund, expected) = (Amount::of_hundredths(part), naive.refunded(part));
                     }
-                    if update.refund.is_none() || random(2) == 0 {
+                    if random(6) == 0 {
+                        update = update.rejecting_refund();
+                        expected = expected.and_then(|naive| naive.rejected(naive.before_refund.1));
+                    } else if update.refund.is_none() || random(2) == 0 {
                         update = update.moving_to(to.0);
                         expected = expected.and_then(|naive| naive.moved(to, has_steps));
+                    } else if let Some(naive) = expected.as_mut().filter(|naive| naive.hundredths == 0) {
+                        naive.place = ("refunded", Status::Refunded);
                     }
                     if random(3) == 0 {
                         let tracking = (random(3) > 0).then_some(number);

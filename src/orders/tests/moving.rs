@@ -17,7 +17,9 @@ async fn the_trace_of_an_order_records_every_status_change() {
         [Status::Paid, Status::Shipped, Status::Refunding, Status::Shipped, Status::Completed].into_iter().zip(1..)
     {
         store.pass_ms(1_000);
-        let moved = store.transition(&step(&id, to, &format!("r-{number}"))).await.expect("allowed");
+        let mut update = Update::from(&step(&id, to, &format!("r-{number}")));
+        update.rejects_refund = number == 4;
+        let moved = store.orders.transition(&update).await.expect("allowed").body;
         assert_eq!((moved.found.order.status, moved.step.to, moved.repeated), (to, to, false));
         assert_eq!(moved.found.order.updated_ms, NOW_MS + number * 1_000);
     }
@@ -63,9 +65,9 @@ async fn forbidden_order_transitions_leave_the_order_unchanged() {
     let store = Store::start().await;
     let id = store.order_moved_through("cart-1", &[Status::Paid, Status::Shipped, Status::Refunding]).await;
     let before = store.direct(|tables| tables.order(&id));
-    for to in [Status::AwaitingPayment, Status::Paid, Status::Completed, Status::Cancelled, Status::Refunding] {
+    for to in Status::ALL.into_iter().filter(|to| *to != Status::Refunded) {
         let message = refused(store.transition(&step(&id, to, "r")).await, Reason::PreconditionFailed);
-        assert!(message.ends_with("from refunding it can go to refunded, shipped"), "{message}");
+        assert!(message.ends_with("from refunding it can go to refunded, or you can reject the refund"), "{message}");
     }
     assert_eq!(store.direct(|tables| tables.order(&id)), before);
 }
@@ -165,7 +167,12 @@ fn check_trace(order: &Order) -> std::result::Result<(), TestCaseError> {
         match step.from {
             None => prop_assert_eq!(step.to, Status::AwaitingPayment),
             Some(from) => {
-                let edge = EDGES.iter().find(|(start, end, _)| (*start, *end) == (from, step.to));
+                let of_late_payment = [
+                    (Status::Cancelled, Status::Refunding, Way::Reverse),
+                    (Status::Refunding, Status::Cancelled, Way::Back),
+                ];
+                let mut edges = EDGES.iter().chain(of_late_payment.iter().filter(|_| order.late_payment().is_some()));
+                let edge = edges.find(|(start, end, _)| (*start, *end) == (from, step.to));
                 let Some((_, _, way)) = edge else {
                     return Err(TestCaseError::fail(format!("a forbidden step: {step:?}")));
                 };
@@ -197,7 +204,7 @@ proptest! {
     /// and a returned step must be in the trace.
     #[test]
     fn random_transitions_and_failures_keep_the_trace_of_an_order_consistent(
-        calls in proptest::collection::vec((0_usize..7, 0_u32..30, 0_u32..6, 0_u64..5_000), 1..60)
+        calls in proptest::collection::vec((0_usize..10, 0_u32..30, 0_u32..6, 0_u64..5_000), 1..60)
     ) {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build();
         runtime.expect("a runtime").block_on(async {
@@ -210,8 +217,11 @@ proptest! {
                     1 => store.fail(0, Fault::Unanswered),
                     _ => {}
                 }
-                let to = Status::ALL[to];
-                let answer = store.transition(&step(&id, to, &format!("r-{request}"))).await;
+                let rejects_refund = to >= Status::ALL.len();
+                let to = Status::ALL[if rejects_refund { to - 6 } else { to }];
+                let mut update = Update::from(&step(&id, to, &format!("r-{request}")));
+                update.rejects_refund = rejects_refund;
+                let answer = store.orders.transition(&update).await.map(|answer| answer.body);
                 let order = store.direct(|tables| tables.order(&id)).expect("there");
                 check_trace(&order)?;
                 if let Ok(moved) = answer {

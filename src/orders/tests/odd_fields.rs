@@ -110,6 +110,8 @@ async fn assert_readable(store: &Store, value: &str, case: &str) {
         }
         shop.archive(&ArchiveParams::default()).await.expect(case);
     }
+    store.upgrade().await;
+    store.keep(&[]).await;
     assert_eq!(shop.erase(&EraseParams::of("42")).await.expect(case).body.order_ids, [id], "{case}");
 }
 

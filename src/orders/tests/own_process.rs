@@ -9,6 +9,8 @@ use super::*;
 use crate::upgrade::previous;
 
 const START: [i64; 3] = [40, 40, 50_000];
+/// In place of a step: the rejection of a refund.
+const REJECTION: &str = "rejection";
 
 pub(super) fn process() -> Steps {
     Steps::default()
@@ -43,7 +45,8 @@ async fn buy(store: &Store, cart: &str) -> String {
 }
 
 async fn go(store: &Store, id: &str, to: &str, request: &str) -> Result<Order> {
-    Ok(store.orders.update(&Update::new(id, request, "shop").moving_to(to)).await?.body.found.order)
+    let update = Update::new(id, request, "shop");
+    store.update(&if to == REJECTION { update.rejecting_refund() } else { update.moving_to(to) }).await
 }
 
 async fn run_timeouts(store: &Store) -> Vec<(String, Expired)> {
@@ -57,12 +60,13 @@ struct NaiveCheckout {
     is_sent: bool,
     has_returned_pieces: bool,
     is_cancelled: bool,
+    has_timed_out: bool,
 }
 
 #[tokio::test(start_paused = true)]
 async fn any_sequence_of_steps_and_lost_writes_returns_the_stock_at_most_once() {
-    const PLACES: [&str; 9] =
-        ["sent", "paid", "cancelled", "back", "restocked", "refunding", "refunded", "completed", "paid"];
+    const PLACES: [&str; 10] =
+        ["sent", "paid", "cancelled", "back", "restocked", "refunding", "refunded", "completed", "paid", REJECTION];
     let mut reached = std::collections::BTreeSet::new();
 
     for course in Course::all(6, 40) {
@@ -77,7 +81,7 @@ async fn any_sequence_of_steps_and_lost_writes_returns_the_stock_at_most_once() 
         for number in 0..90 {
             course.before_step(&store, number).await;
             let (id, naive) = &mut orders[random(6) as usize];
-            let to = PLACES[random(9) as usize];
+            let to = PLACES[random(PLACES.len() as u64) as usize];
             if random(3) == 0 {
                 store.fail(0, Fault::any(&mut random));
                 drop(go(&store, id, to, &number.to_string()).await);
@@ -85,6 +89,10 @@ async fn any_sequence_of_steps_and_lost_writes_returns_the_stock_at_most_once() 
             }
             if go(&store, id, to, &number.to_string()).await.is_ok() {
                 reached.insert(to);
+                if to == "paid" && naive.has_timed_out {
+                    assert_eq!(store.level(), Level::NEWEST, "{course:?}, step {number}");
+                    *naive = NaiveCheckout::default();
+                }
                 naive.is_sent |= to == "sent";
                 naive.is_cancelled |= to == "cancelled";
                 naive.has_returned_pieces |= ["cancelled", "back", "refunded"].contains(&to);
@@ -94,7 +102,12 @@ async fn any_sequence_of_steps_and_lost_writes_returns_the_stock_at_most_once() 
                 let unpaid =
                     |id: &str| store.direct(|tables| tables.order(id)).expect("live").status == Status::AwaitingPayment;
                 for (_, naive) in orders.iter_mut().filter(|(id, naive)| unpaid(id) && !naive.is_sent) {
-                    *naive = NaiveCheckout { has_returned_pieces: true, is_cancelled: true, is_sent: false };
+                    *naive = NaiveCheckout {
+                        has_returned_pieces: true,
+                        is_cancelled: true,
+                        has_timed_out: true,
+                        is_sent: false,
+                    };
                 }
                 run_timeouts(&store).await;
             }
@@ -106,7 +119,7 @@ async fn any_sequence_of_steps_and_lost_writes_returns_the_stock_at_most_once() 
         }
         course.finish(&store).await;
     }
-    assert_eq!(reached.len(), 8, "{reached:?}");
+    assert_eq!(reached.len(), 9, "{reached:?}");
 }
 
 #[tokio::test(start_paused = true)]

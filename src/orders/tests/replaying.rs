@@ -82,12 +82,12 @@ async fn buy(store: &Store, cart: &str, items: &[(&str, u32)]) -> Option<String>
 /// Makes one call of a shop. The order may refuse it.
 async fn act(store: &Store, ids: &mut Vec<String>, number: u64) {
     let request = format!("r-{number}");
-    let kind = if ids.is_empty() { 0 } else { number % 12 };
+    let kind = if ids.is_empty() { 0 } else { number % 14 };
     if kind < 3 {
         return ids.extend(buy(store, &request, &[("a", 1 + (number % 2) as u32), ("b", 1)]).await);
     }
 
-    let update = Update::new(&ids[(number / 12) as usize % ids.len()], &request, "shop");
+    let update = Update::new(&ids[(number / 14) as usize % ids.len()], &request, "shop");
     let update = match kind {
         3..=5 => update.moving_to("paid"),
         6 => update.moving_to("cancelled"),
@@ -95,6 +95,8 @@ async fn act(store: &Store, ids: &mut Vec<String>, number: u64) {
         8 => update.moving_to("refunding"),
         9 => update.refunding(Amount::parse("1").expect("an amount")),
         10 => update.setting(OwnFields::default().with_text("tracking", &request)),
+        11 => update.returning("a", 1),
+        12 => update.rejecting_refund(),
         _ => return drop(store.orders.archive(&ArchiveParams::default()).await.expect("archived")),
     };
     drop(store.orders.update(&update).await);
@@ -305,4 +307,52 @@ async fn a_lost_checkout_keeps_its_jobs_if_the_old_primary_has_upgraded_its_rese
     assert_eq!(replay(new, &losses, false).await, Ok(vec![Replayed::Created]));
     assert_eq!(new.counts(), old.counts());
     assert!(new.keys("queue.mails").iter().any(|key| key.starts_with("job/") && key.ends_with(&id)));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_replay_repeats_a_late_payment_unless_the_new_primary_has_treated_it_differently() {
+    for (revives_there, is_repeated_here) in [(true, false), (false, false), (true, true), (false, true)] {
+        let old = Store::shop([1, 0, 0]).await;
+        let cart = Checkout::of(checkout("cart", "cart", &[("a", 1)]).order);
+        let id = ordered(old.checkout(&cart).await).found.order.order_id;
+        old.time_out().await;
+        old.direct(|tables| tables.put(PRODUCT_STOCK, "a", u8::from(revives_there).to_string()));
+
+        let mut promotion = Promotion::of(old).await;
+        let pay = |request| Update::new(&id, request, "bank").moving_to("paid");
+        assert_eq!(promotion.old.update(&pay("lost")).await.is_ok(), revives_there);
+        promotion.lose().await;
+        let losses = promotion.losses();
+        assert_eq!(losses.unreplayed, [""; 0]);
+
+        let Promotion { old, new, .. } = &promotion;
+        if is_repeated_here {
+            new.direct(|tables| tables.put(PRODUCT_STOCK, "a", u8::from(!revives_there).to_string()));
+            assert_eq!(new.update(&pay("again")).await.is_ok(), !revives_there);
+            let before = new.contents();
+            let results = replay(new, &losses, false).await.expect("answered");
+            assert!(matches!(&results[..], [Replayed::Refused(why)] if why.contains("late payment")), "{results:?}");
+            assert_eq!(new.contents(), before);
+        } else {
+            assert_eq!(replay(new, &losses, false).await, Ok(vec![Replayed::Updated]));
+            assert_eq!((new.found(&id).await.order, new.counts()), (old.found(&id).await.order, old.counts()));
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_replay_brings_back_no_user_that_was_erased_after_a_timeout() {
+    let mut promotion = Promotion::of(Store::shop([1, 0, 9_000]).await).await;
+    let id = buy(&promotion.old, "ana's cart", &[("a", 1)]).await.expect("in stock");
+    promotion.lose().await;
+    promotion.old.time_out().await;
+    promotion.lose().await;
+    promotion.old.erase(EraseParams::of("42")).await.expect("erased");
+    promotion.lose().await;
+
+    let losses = promotion.losses();
+    let Promotion { old, new, .. } = &promotion;
+    assert_eq!(replay(new, &losses, false).await, Ok(vec![Replayed::Created]));
+    assert_eq!((new.found(&id).await.order, new.counts()), (old.found(&id).await.order, old.counts()));
+    assert_eq!(new.rows_with("ana"), []);
 }

@@ -8,14 +8,6 @@ use trivet_wire::orders::{ArchiveParams, Imported, Steps, TotalsParams, Update};
 
 use super::*;
 
-fn amount(text: &str) -> Amount {
-    Amount::parse(text).expect("an amount")
-}
-
-fn fields(json: &str) -> OwnFields {
-    OwnFields::parse(json).expect("an object")
-}
-
 #[tokio::test(start_paused = true)]
 async fn a_checkout_of_the_most_items_keeps_their_fields_as_content() {
     let store = Store::shop([1_000, 0, 2_000]).await;

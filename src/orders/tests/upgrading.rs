@@ -158,3 +158,17 @@ async fn an_upgrade_returns_the_stock_that_a_cancelled_order_has_kept_even_in_th
         assert_eq!(store.counts(), START, "archived: {is_archived}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn an_upgrade_returns_that_stock_also_if_a_late_payment_was_refunded_before() {
+    let store = Store::shop_at(Level::PREVIOUS, START).await;
+    let cart = Checkout::of(checkout("cart", "cart", &[("a", 1)]).order);
+    let id = ordered(store.checkout(&cart).await).found.order.order_id;
+    assert!(store.direct(|tables| tables.move_only_status(&id, Status::Cancelled)));
+
+    store.raise_level();
+    refused(store.transition(&step(&id, Status::Paid, "pay")).await, Reason::PreconditionFailed);
+    store.lead(&id, &["refunding", "refunded"]).await;
+    store.upgrade().await;
+    assert_eq!(store.counts(), START);
+}

@@ -112,7 +112,8 @@ impl Shop {
             let Some(Found { order, version, .. }) = found.map(|answer| answer.body) else {
                 return Ok(Some(Expired::Unchanged));
             };
-            if order.status != Status::AwaitingPayment && !self.tables().is_marked {
+            // A node that had not heard of an upgrade yet can have written the row of an earlier release.
+            if order.status != Status::AwaitingPayment {
                 return self.settle_taken(order_id, Some(&order)).await.map(Some);
             }
             if !self.can_expire(&order).await? {

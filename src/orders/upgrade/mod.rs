@@ -4,7 +4,7 @@
 //!
 //! 1. It marks the tables. From then on, calls write the current format, and only the service writes at all.
 //! 2. It converts the rows (`previous` describes them). No order's row changes.
-//! 3. It notes that in the row `shop/format`. From then on, timeouts run by default, and erasures need no scan.
+//! 3. It notes that in the row `shop/format`. From then on, timeouts run by default, and users can be erased.
 //! 4. It creates the views of the archive, and notes that in the same row, so it never brings back a dropped one.
 //! 5. It replaces the views that have their previous form.
 
@@ -19,8 +19,8 @@ use trivet_base::types::{
 };
 use trivet_wire::admin::NewView;
 use trivet_wire::orders::tables::{
-    ARCHIVE_BY_USER, ARCHIVE_STATS, INDEX_BY_STATUS, INDEX_OF_ARCHIVE, ORDER_KEYS, ORDERS, ORDERS_ARCHIVE,
-    TIMEOUTS_TABLE, USER_STATS,
+    ARCHIVE_BY_USER, ARCHIVE_STATS, INDEX_BY_CHANGE, INDEX_BY_STATUS, INDEX_OF_ARCHIVE, ORDER_KEYS, ORDERS,
+    ORDERS_ARCHIVE, TIMEOUTS_TABLE, USER_STATS,
 };
 use trivet_wire::orders::{Found, Order, Status};
 
@@ -217,7 +217,7 @@ impl Shop {
 
     async fn create_views_of_archive(&self) -> Result<()> {
         let tables = self.newest_tables().await?;
-        let of_index = tables.has(INDEX_BY_STATUS).then_some(INDEX_OF_ARCHIVE);
+        let of_index = [INDEX_OF_ARCHIVE, INDEX_BY_CHANGE].into_iter().filter(|_| tables.has(INDEX_BY_STATUS));
         for name in [ARCHIVE_BY_USER, ARCHIVE_STATS].into_iter().chain(of_index).filter(|name| !tables.has(name)) {
             self.create_view(name, Level::TABLE_SETS).await?;
         }

@@ -14,10 +14,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
-use serde_json::json;
 use trivet_base::types::{Action, Answer, Error, Result, Test, Transaction};
-use trivet_wire::orders::own_fields::{NO_STOCK_FIELD, SERVICE_FIELDS};
 use trivet_wire::orders::tables::{ORDER_KEYS, ORDERS};
 use trivet_wire::orders::{Amount, Expired, NewOrder, Order, OwnFields, Status, Steps, Submission};
 
@@ -87,7 +84,14 @@ pub fn reservation(row: &[u8]) -> Result<Reservation> {
 
     let new = &NewOrder { request_id, submission };
     let debit = checkout.map(|terms| terms.debit);
-    let submitted = Submitted { new, fields: &fields, request_owner: request_owner.as_deref(), imported, debit };
+    let submitted = Submitted {
+        new,
+        fields: &fields,
+        request_owner: request_owner.as_deref(),
+        imported,
+        debit,
+        balance_currency: None,
+    };
     let mut reservation = submitted.reservation(&order_id);
     reservation.digest.take_if(|_| erased);
     Ok(reservation)
@@ -113,23 +117,6 @@ pub fn reservation_row(submitted: Submitted<'_>, order: &Order) -> Result<Bytes>
         checkout: submitted.debit.map(|debit| CheckoutTerms { debit }),
         erased: false,
     })
-}
-
-/// A reservation in the previous format, without its user and its own fields. A checkout still knows its items without stock.
-pub fn erased_reservation(row: &[u8], new_user_id: &str) -> Result<Bytes> {
-    let mut full: FullReservation = document::decode(ORDER_KEYS, row)?;
-    let of_items: BTreeMap<usize, OwnFields> =
-        document::decode(ORDER_KEYS, full.fields.get("items").unwrap_or("{}").as_bytes())?;
-    let without_stock = of_items.iter().filter(|(_, fields)| fields.get(NO_STOCK_FIELD) == Some("true"));
-    let kept: BTreeMap<usize, Value> =
-        without_stock.map(|(index, _)| (*index, json!({NO_STOCK_FIELD: true}))).collect();
-
-    full.fields.retain(|name, _| SERVICE_FIELDS.contains(&name), |_, _| false);
-    if !kept.is_empty() {
-        full.fields.set("items", &kept)?;
-    }
-    new_user_id.clone_into(&mut full.submission.user_id);
-    document::encode(&FullReservation { erased: true, ..full })
 }
 
 /// The submission in a claim of the previous format.
@@ -167,7 +154,9 @@ impl Shop {
         let transaction = Transaction::default().when(ORDERS, key.clone(), Test::Version(row.timestamp));
         let mut transaction = transaction.then(ORDERS, key, Action::Delete);
 
-        let returns = order.is_some_and(|order| order.status == Status::Cancelled);
+        // A late payment can have moved the order on. A revived one has taken its stock anew.
+        let was_cancelled = |order: &Order| order.trace.iter().any(|step| step.to == Status::Cancelled);
+        let returns = order.is_some_and(|order| order.status == Status::Cancelled || was_cancelled(order));
         if returns {
             transaction.operations.splice(..0, document::decode::<TakenStock>(ORDERS, &row.value)?.giving_back());
         }

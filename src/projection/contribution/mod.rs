@@ -166,6 +166,10 @@ impl Contributor {
         })
     }
 
+    pub fn reads_versions(&self) -> bool {
+        self.declared.with_changed_ms
+    }
+
     /// Whether the tag is one field of the whole document, which [`Self::plain_tag`] reads.
     pub fn has_plain_tag(&self) -> bool {
         self.declared.has_plain_tag() && (self.declared.group_by.is_empty() || self.sorted_groups.is_some())

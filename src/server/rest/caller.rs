@@ -1,5 +1,6 @@
 //! The caller of an HTTP request: checks where the request comes from, and calls gRPC methods on its behalf.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::extract::FromRequestParts;
@@ -8,8 +9,11 @@ use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use prost::Message;
+use serde_json::value::RawValue;
 use trivet_base::types::{Error, Reason, Result, parse_duration};
 use trivet_node::security::Peer;
+use trivet_wire::orders::Found;
+use trivet_wire::proto::orders::v1::GetOrderResponse;
 
 use super::gateway::Gateway;
 use super::methods::{self, UnaryMethod};
@@ -105,7 +109,10 @@ impl Caller {
         // The text is gone, and the service reserves memory for the message.
         drop(memory);
 
-        let answer = self.send(&method.path, request).await?.only().await?;
+        let answer = match async { self.send(&method.path, request).await?.only().await }.await {
+            Ok(answer) => answer,
+            Err(error) => return Err(with_its_order(error, dialect).await),
+        };
         let status = verdicts::status(method.descriptor.output().full_name(), &answer)?;
         let json = method.print(answer, dialect).await?;
         self.gateway.services.admit_json(&method.path, json.len())?;
@@ -148,6 +155,20 @@ impl Caller {
     pub(super) async fn admit(&self, name: &'static str) -> Result<()> {
         self.gateway.services.admit(name, &self.origin).await
     }
+}
+
+/// The refusal for an error, with the order that it carries, if any.
+async fn with_its_order(error: Error, dialect: Dialect) -> Refusal {
+    let Some(found) = Found::of_refusal(&error) else { return error.into() };
+
+    // Only a method prints its messages, so the order passes through the response of a read.
+    let response = GetOrderResponse { order: Some(found.order.into()), ..GetOrderResponse::default() };
+    let printed = async {
+        let method = methods::find("/trivet.orders.v1.Orders/GetOrder").ok()?;
+        let json = method.print(response.encode_to_vec().into(), dialect).await.ok()?;
+        serde_json::from_slice::<BTreeMap<String, Box<RawValue>>>(&json).ok()?.remove("order")
+    };
+    Refusal::with_order(error, printed.await)
 }
 
 /// Decodes a response of this node's services.

@@ -3,6 +3,8 @@
 use axum::Json;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use serde::Serialize;
+use serde_json::value::RawValue;
 use serde_json::{Value, json};
 use trivet_base::types::{Error, Kind, Reason};
 
@@ -14,12 +16,27 @@ const MESSAGE_CHARS_MAX: usize = 800;
 pub struct Refusal {
     status: StatusCode,
     error: Error,
+    /// The order that has refused a change.
+    order: Option<Box<RawValue>>,
+}
+
+/// The body of a response that has an order.
+#[derive(Serialize)]
+struct BodyWithOrder<'a> {
+    #[serde(flatten)]
+    error: Value,
+    order: &'a RawValue,
 }
 
 impl Refusal {
     /// An error with another status than that of its reason.
     pub fn with_status(status: StatusCode, error: Error) -> Refusal {
-        Refusal { status, error }
+        Refusal { status, error, order: None }
+    }
+
+    /// An error with the order that has caused it.
+    pub(super) fn with_order(error: Error, order: Option<Box<RawValue>>) -> Refusal {
+        Refusal { order, ..error.into() }
     }
 
     /// The body of the response.
@@ -31,13 +48,16 @@ impl Refusal {
 
 impl From<Error> for Refusal {
     fn from(error: Error) -> Refusal {
-        Refusal { status: status(error.reason), error }
+        Refusal::with_status(status(error.reason), error)
     }
 }
 
 impl IntoResponse for Refusal {
     fn into_response(self) -> Response {
-        let mut response = (self.status, Json(self.json())).into_response();
+        let mut response = match &self.order {
+            Some(order) => (self.status, Json(BodyWithOrder { error: self.json(), order })).into_response(),
+            None => (self.status, Json(self.json())).into_response(),
+        };
         let headers = response.headers_mut();
 
         if matches!(self.status, StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE) {

@@ -36,6 +36,17 @@ impl Amount {
         self.hundredths
     }
 
+    /// The sum, or the greatest amount if that is less.
+    pub fn saturating_add(self, other: Amount) -> Amount {
+        let greatest = 10_u64.pow(WHOLE_DIGITS_MAX as u32) * 100 - 1;
+        Amount { hundredths: greatest.min(self.hundredths + other.hundredths) }
+    }
+
+    /// The difference, or 0 if `other` is greater.
+    pub fn saturating_sub(self, other: Amount) -> Amount {
+        Amount { hundredths: self.hundredths.saturating_sub(other.hundredths) }
+    }
+
     /// Parses `12`, `12.5`, `12.50` or `12.5000`. It never rounds.
     pub fn parse(text: &str) -> Result<Amount> {
         let split = text.find('.').and_then(|point| text.split_at_checked(point + ".00".len()));

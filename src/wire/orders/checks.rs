@@ -105,6 +105,7 @@ impl Update {
         self.to.as_deref().map_or(Ok(()), check_step_name)?;
         self.user_id.iter().try_for_each(|user_id| check_text("the user id", user_id, ID_BYTES_MAX))?;
         self.check_jobs()?;
+        self.check_returns()?;
 
         if self.fields.get(CURRENCY_FIELD).is_some() {
             return Err(Error::invalid("the currency of an order cannot change: leave it out"));
@@ -115,10 +116,27 @@ impl Update {
             return Err(Error::invalid("the refund is 0: name an amount, or leave the refund out"));
         }
         if self.to.is_none() && self.only_moves() {
-            let text = "the update changes nothing: give a status or step, a refund, own fields, a user or a job";
+            let text =
+                "the update changes nothing: give a status or step, a refund, items, own fields, a user or a job";
             return Err(Error::invalid(text));
         }
         Ok(())
+    }
+
+    fn check_returns(&self) -> Result<()> {
+        let products: BTreeSet<&str> = self.returns.iter().map(|item| &*item.product_id).collect();
+        products.iter().try_for_each(|id| check_text("the product id of a returned item", id, ID_BYTES_MAX))?;
+
+        let wrong = if self.returns.len() > CHECKOUT_PRODUCTS_MAX {
+            format!("the update returns {} products; at most {CHECKOUT_PRODUCTS_MAX} are allowed", self.returns.len())
+        } else if products.len() < self.returns.len() {
+            "the update returns a product twice: add up its pieces".to_owned()
+        } else if self.returns.iter().any(|item| item.quantity == 0) {
+            "the update returns 0 pieces of a product: leave it out".to_owned()
+        } else {
+            return Ok(());
+        };
+        Err(Error::invalid(wrong))
     }
 
     fn check_jobs(&self) -> Result<()> {
@@ -142,7 +160,8 @@ impl Update {
     /// Whether the request changes at most the status or the step.
     #[doc(hidden)]
     pub fn only_moves(&self) -> bool {
-        self.refund.is_none() && self.fields.is_empty() && self.user_id.is_none() && self.jobs.is_empty()
+        let concerns_refund = self.refund.is_some() || !self.returns.is_empty() || self.rejects_refund;
+        !concerns_refund && self.fields.is_empty() && self.user_id.is_none() && self.jobs.is_empty()
     }
 }
 

@@ -6,7 +6,9 @@
 //! | field | content |
 //! |---|---|
 //! | `trivet_credit` | the amount of a credit note. Its `amount` is 0, so no sum takes it for a sale |
-//! | `trivet_refunded` | the sum of the partial refunds. Each also lowers `amount`, so every sum of amounts is right |
+//! | `trivet_refunded` | the sum of the refunds by amount. Each also lowers `amount`, so every sum of amounts is right |
+//! | `trivet_returned` | the number of pieces that refunds have named, by product id |
+//! | `trivet_late_payment` | the money that has arrived after the cancellation |
 //! | `trivet_steps` | the last named step in each status. So a change of the status alone ends the current step |
 //! | `trivet_changes` | the list of [`Change`]s, whose request ids make repeats harmless |
 //! | `trivet_currency` | the currency of all amounts |
@@ -19,9 +21,10 @@ use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::ser::{Error as _, SerializeMap};
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::value::RawValue;
-use trivet_base::types::{Error, Reason, Result};
+use trivet_base::types::{Error, Reason, Result, Timestamp};
 
 use super::amount::Amount;
+use super::money::ReturnedItem;
 use super::own_fields::{
     CHANGES_FIELD, CREDIT_FIELD, CURRENCY_FIELD, ERASED_FIELD, OwnFields, REFUNDED_FIELD, SERVICE_FIELDS, STEPS_FIELD,
 };
@@ -150,6 +153,15 @@ pub struct Change {
     /// The jobs that were put, each as its queue, or as `QUEUE/NAME`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub jobs: Vec<String>,
+    /// The pieces that left the order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub returns: Vec<ReturnedItem>,
+    /// Whether the change has rejected a refund.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub rejects_refund: bool,
+    /// The amount of a payment that arrived after the cancellation; `None` for other changes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub late_payment: Option<Amount>,
     /// The caller that the request id belongs to, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[doc(hidden)]
@@ -162,7 +174,7 @@ impl Order {
         self.service_field(CREDIT_FIELD).unwrap_or_default()
     }
 
-    /// The sum of the partial refunds. The order was placed over this sum plus [`Order::amount`].
+    /// The sum of the refunds by amount, which have lowered [`Order::amount`]. [`Order::money`] has that of all refunds.
     pub fn refunded(&self) -> Amount {
         self.service_field(REFUNDED_FIELD).unwrap_or_default()
     }
@@ -180,7 +192,12 @@ impl Order {
     /// A number that grows with each change of the order. Unlike the version, it is the same in a list, so a listed order
     /// can be updated [conditionally](super::Update::if_revision).
     pub fn revision(&self) -> u32 {
-        revision_after(self.trace.len() + self.change_count() + self.fields.omitted.0 + usize::from(self.is_erased()))
+        revision_after(
+            self.trace.len()
+                + self.change_count()
+                + self.fields.unstored.omitted_records
+                + usize::from(self.is_erased()),
+        )
     }
 
     fn change_count(&self) -> usize {
@@ -222,9 +239,22 @@ impl Order {
         })
     }
 
-    /// When the order last changed in any way, in milliseconds since 1970.
+    /// When the order was last written in any way, in milliseconds since 1970 by the time of the cluster. An import, an
+    /// erasure, archiving and a restore count too. `None` in the list of a user.
+    pub fn changed_ms(&self) -> Option<u64> {
+        Some(self.fields.unstored.changed_ms).filter(|ms| *ms != 0)
+    }
+
+    /// The order as it is in the row with this version.
     #[doc(hidden)]
-    pub fn changed_ms(&self) -> u64 {
+    pub fn written_at(mut self, version: Timestamp) -> Order {
+        self.fields.unstored.changed_ms = version.millis();
+        self
+    }
+
+    /// The time of its last step or change, in milliseconds since 1970.
+    #[doc(hidden)]
+    pub fn last_record_ms(&self) -> u64 {
         self.changes().last().map_or(self.updated_ms, |change| change.at_ms.max(self.updated_ms))
     }
 
@@ -234,7 +264,8 @@ impl Order {
         if self.status == Status::Refunding && self.step().is_none() {
             self.set_step(Status::Refunding, None)?;
         }
-        self.fields.omitted.0 += self.trace.len() + self.change_count();
+        self.fields.unstored.omitted_records += self.trace.len() + self.change_count();
+        self.fields.unstored.is_listed = true;
         self.fields.remove(CHANGES_FIELD);
         Ok(Order { trace: Vec::new(), ..self })
     }

@@ -40,10 +40,29 @@ pub const CURRENCY_FIELD: &str = "trivet_currency";
 pub const STOCK_FIELD: &str = "trivet_stock";
 #[doc(hidden)]
 pub const ERASED_FIELD: &str = "trivet_erased";
+#[doc(hidden)]
+pub const RETURNED_FIELD: &str = "trivet_returned";
+#[doc(hidden)]
+pub const LATE_PAYMENT_FIELD: &str = "trivet_late_payment";
+/// The field of an exported document that has its [`Money`](super::Money). An import leaves it out.
+pub const MONEY_FIELD: &str = "trivet_money";
+/// The field of an exported document that has its [`changed_ms`](super::Order::changed_ms). An import leaves it out.
+pub const CHANGED_FIELD: &str = trivet_base::types::CHANGED_FIELD;
 /// The fields that have a meaning for the service (see `order`). A caller can give only the currency.
 #[doc(hidden)]
-pub const SERVICE_FIELDS: [&str; 7] =
-    [CREDIT_FIELD, REFUNDED_FIELD, STEPS_FIELD, CHANGES_FIELD, CURRENCY_FIELD, STOCK_FIELD, ERASED_FIELD];
+pub const SERVICE_FIELDS: [&str; 11] = [
+    CREDIT_FIELD,
+    REFUNDED_FIELD,
+    STEPS_FIELD,
+    CHANGES_FIELD,
+    CURRENCY_FIELD,
+    STOCK_FIELD,
+    ERASED_FIELD,
+    RETURNED_FIELD,
+    LATE_PAYMENT_FIELD,
+    MONEY_FIELD,
+    CHANGED_FIELD,
+];
 /// The field of an item that has no stock. Its value is `true`.
 #[doc(hidden)]
 pub const NO_STOCK_FIELD: &str = "trivet_no_stock";
@@ -57,16 +76,23 @@ pub struct OwnFields {
     named: BTreeMap<String, String>,
     /// By the index of the item. No entry is empty.
     items: BTreeMap<usize, OwnFields>,
-    /// For [`Order::revision`](super::Order::revision). The released types of lists can get no further field.
-    pub(super) omitted: OmittedRecords,
+    /// Programs build an `Order` field by field, so that type can get no further one.
+    pub(super) unstored: UnstoredFacts,
 }
 
-/// The number of steps and changes that a list has left out of an order. It does not make two orders differ.
+/// What is known about an order besides its document. It does not make two orders differ.
 #[derive(Clone, Copy, Debug, Default, Eq)]
-pub(super) struct OmittedRecords(pub(super) usize);
+pub(super) struct UnstoredFacts {
+    /// The number of steps and changes that a list has left out.
+    pub(super) omitted_records: usize,
+    /// Whether it comes from the list of a user.
+    pub(super) is_listed: bool,
+    /// When its row was written; 0 if that is unknown.
+    pub(super) changed_ms: u64,
+}
 
-impl PartialEq for OmittedRecords {
-    fn eq(&self, _: &OmittedRecords) -> bool {
+impl PartialEq for UnstoredFacts {
+    fn eq(&self, _: &UnstoredFacts) -> bool {
         true
     }
 }
@@ -118,8 +144,11 @@ impl OwnFields {
 
     /// The own fields of the item with this index, which counts from 0.
     pub fn of_item(&self, index: usize) -> &OwnFields {
-        static NONE: OwnFields =
-            OwnFields { named: BTreeMap::new(), items: BTreeMap::new(), omitted: OmittedRecords(0) };
+        static NONE: OwnFields = OwnFields {
+            named: BTreeMap::new(),
+            items: BTreeMap::new(),
+            unstored: UnstoredFacts { omitted_records: 0, is_listed: false, changed_ms: 0 },
+        };
         self.items.get(&index).unwrap_or(&NONE)
     }
 

@@ -110,7 +110,8 @@ impl<'de, M: Money<'de>> Visitor<'de> for OrderVisitor<M> {
                 OrderField::UpdatedMs => read_once(&mut entries, "updated_ms", &mut updated_ms)?,
                 // To skip the list as one value, the parser would allocate a stack.
                 OrderField::Trace if self.skips_trace => {
-                    fields.omitted.0 = entries.next_value::<Option<Vec<IgnoredAny>>>()?.map_or(0, |steps| steps.len());
+                    fields.unstored.omitted_records =
+                        entries.next_value::<Option<Vec<IgnoredAny>>>()?.map_or(0, |steps| steps.len());
                 }
                 OrderField::Trace => read_once(&mut entries, "trace", &mut trace)?,
                 OrderField::Own(name) => fields.insert(name, &entries.next_value::<Box<RawValue>>()?),

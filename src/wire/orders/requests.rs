@@ -6,7 +6,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use trivet_base::types::{ReadLevel, Timestamp};
 
-use super::{Amount, Item, OwnFields, Status};
+use super::{Amount, Item, OwnFields, ReturnedItem, Status};
 
 /// Default of [`Checkout::pay_within`].
 pub const PAY_WITHIN_DEFAULT: Duration = Duration::from_secs(30 * 60);
@@ -30,11 +30,14 @@ pub struct SetUp {
     pub checkout: bool,
     /// Create the views of the archive. From feature level 6 on, every setup does.
     pub archived_stats: bool,
-    /// Also create the index, with which pages and counts of all orders need no scan. Each new order then writes two more
-    /// rows, and each change of status moves one.
+    /// Also create the index, with which pages and counts of all orders need no scan. Each new order then writes three
+    /// more rows, and each change moves one or two.
     pub index: bool,
     /// Also create the tables and the view of products.
     pub products: bool,
+    /// If given, it replaces the list of the own fields that an erasure keeps, such as `vat`, `address.country` or
+    /// `items.vat_rate`. Until it was given once, an erasure that would remove a field fails.
+    pub keep: Option<Vec<String>>,
 }
 
 /// The content of a submission, without the request id.
@@ -146,6 +149,10 @@ pub struct Update {
     pub user_id: Option<String>,
     /// The jobs to put, at most eight.
     pub jobs: Vec<UpdateJob>,
+    /// The pieces to take off the order.
+    pub returns: Vec<ReturnedItem>,
+    /// Whether to reject the refund in progress.
+    pub rejects_refund: bool,
 }
 
 /// A job that an update puts. If its queue still knows its key, the update fails with `PRECONDITION_FAILED`.
@@ -208,6 +215,8 @@ impl Update {
             if_revision: None,
             user_id: None,
             jobs: Vec::new(),
+            returns: Vec::new(),
+            rejects_refund: false,
         }
     }
 
@@ -216,9 +225,21 @@ impl Update {
         Update { to: Some(place.to_owned()), ..self }
     }
 
-    /// Adds a partial refund, which lowers the order's amount. The order must be paid.
+    /// Adds a refund, which lowers the order's amount. The order must be paid. If nothing is left, it becomes refunded.
     pub fn refunding(self, part: Amount) -> Update {
         Update { refund: Some(part), ..self }
+    }
+
+    /// Takes these pieces off the order. Those that its checkout has taken return to the stock.
+    pub fn returning(mut self, product_id: &str, quantity: u32) -> Update {
+        self.returns.push(ReturnedItem { product_id: product_id.to_owned(), quantity });
+        self
+    }
+
+    /// Rejects the refund in progress, so that the order gets its former status again. An order that was imported as
+    /// refunding, without a trace, needs that status in [`Update::moving_to`].
+    pub fn rejecting_refund(self) -> Update {
+        Update { rejects_refund: true, ..self }
     }
 
     /// Sets these own fields.
@@ -294,12 +315,19 @@ pub struct EraseParams {
     pub dry_run: bool,
     /// The token of the call before; `None` for the first call.
     pub page_token: Option<Bytes>,
+    /// In place of a user: repeat all earlier erasures of this cluster.
+    pub again: bool,
 }
 
 impl EraseParams {
+    /// The request to repeat all earlier erasures of this cluster, as a restore does.
+    pub fn again() -> EraseParams {
+        EraseParams { again: true, ..EraseParams::of("") }
+    }
+
     /// The request for the first call.
     pub fn of(user_id: &str) -> EraseParams {
-        EraseParams { user_id: user_id.to_owned(), dry_run: false, page_token: None }
+        EraseParams { user_id: user_id.to_owned(), dry_run: false, page_token: None, again: false }
     }
 
     /// The same request as a dry run.

@@ -1,5 +1,7 @@
 //! What the calls of orders return.
 
+use std::collections::BTreeSet;
+
 use bytes::Bytes;
 use trivet_base::types::{Error, Timestamp};
 
@@ -37,6 +39,14 @@ pub struct Found {
     pub version: Timestamp,
     /// Whether the order is in the archive.
     pub archived: bool,
+}
+
+impl Found {
+    /// An order in the row of `orders` that has this version.
+    #[doc(hidden)]
+    pub fn live(order: Order, version: Timestamp) -> Found {
+        Found { order: order.written_at(version), version, archived: false }
+    }
 }
 
 /// The response to a submission.
@@ -160,6 +170,8 @@ pub struct Totals {
     pub currency: Option<String>,
     /// The totals in each currency, sorted by it. Empty if no order names a currency.
     pub currencies: Vec<CurrencyTotals>,
+    /// The sum of all refunds, also of the refunded orders. `None` only from a node of an older release.
+    pub total_refunded: Option<String>,
 }
 
 /// The totals of a user's orders in one currency. The sums are decimal numbers.
@@ -176,12 +188,22 @@ pub struct CurrencyTotals {
     pub credited: String,
     /// `spent` minus `credited`. It can be negative.
     pub net: String,
+    /// The sum of all refunds, also of the refunded orders.
+    pub total_refunded: String,
+    /// `spent` plus `total_refunded`: the amounts before all refunds.
+    pub ordered: String,
 }
 
 impl Totals {
     /// Totals with this sum of credit notes.
     pub fn new(stats: UserStats, credited: Option<String>) -> Totals {
-        Totals { stats, credited, currency: None, currencies: Vec::new() }
+        Totals { stats, credited, currency: None, currencies: Vec::new(), total_refunded: None }
+    }
+
+    /// What the user has spent, plus all refunds.
+    pub fn ordered(&self) -> Option<String> {
+        let refunded = hundredths_of_sum(self.total_refunded.as_ref()?)?;
+        hundredths_of_sum(&self.stats.spent)?.checked_add(refunded).map(sum_of_hundredths)
     }
 
     /// What the user has spent, minus the credit notes. It can be negative.
@@ -248,12 +270,26 @@ pub enum Counted {
 pub struct Erased {
     /// The orders of the user, live or archived, and those that have moved from the user to another one.
     pub order_ids: Vec<String>,
-    /// How many of them are not [closed](super::Status::is_closed).
+    /// In a dry run: how many of them are not [closed](Order::is_closed). An erasure fails until they are.
     pub open: u32,
     /// The random id that they have in place of the user's. `None` in a dry run.
     pub new_user_id: Option<String>,
     /// The token for the next call; `None` when the erasure is complete.
     pub page_token: Option<Bytes>,
+    /// The paths of the own fields that they lose, such as `address` or `items.engraving`.
+    pub removed_fields: BTreeSet<String>,
+}
+
+impl Erased {
+    /// Adds the result of the next call.
+    #[doc(hidden)]
+    pub fn add(&mut self, part: Erased) {
+        self.order_ids.extend(part.order_ids);
+        self.open += part.open;
+        self.removed_fields.extend(part.removed_fields);
+        self.new_user_id = part.new_user_id;
+        self.page_token = part.page_token;
+    }
 }
 
 /// What an import has done with one document.

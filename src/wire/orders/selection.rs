@@ -25,6 +25,8 @@ pub struct Selection {
     pub step: Option<String>,
     /// Only orders whose documents pass all these tests.
     pub filter: Vec<FieldTest>,
+    /// Only orders whose [`changed_ms`](super::Order::changed_ms) is at least this.
+    pub changed_since_ms: Option<u64>,
 }
 
 impl Selection {
@@ -47,6 +49,12 @@ impl Selection {
     /// Only orders that were created before this time, in milliseconds since 1970.
     pub fn until(self, ms: u64) -> Selection {
         Selection { until_ms: Some(ms), ..self }
+    }
+
+    /// Only orders whose [`changed_ms`](super::Order::changed_ms) is at least this. A sync misses nothing if it passes the
+    /// greatest one that it has got.
+    pub fn changed_since(self, ms: u64) -> Selection {
+        Selection { changed_since_ms: Some(ms), ..self }
     }
 
     /// Only the orders of this user.

@@ -34,7 +34,8 @@ pub const ARCHIVE_BY_USER: &str = "orders_archive_by_user";
 pub const INDEX_BY_TIME: &str = "order_index_by_time";
 /// The optional index of all orders: by their status, and then by their time.
 pub const INDEX_BY_STATUS: &str = "order_index_by_status";
-
+/// The optional index of all orders, live and archived: by the time of their last change.
+pub const INDEX_BY_CHANGE: &str = "order_index_by_change";
 /// The optional index of the archived orders: by their status, and then by their time.
 pub const INDEX_OF_ARCHIVE: &str = "order_index_of_archive";
 /// Number and total amount of each user's archived orders, in each currency.

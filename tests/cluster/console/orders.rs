@@ -82,7 +82,7 @@ async fn the_console_lists_counts_finds_and_shows_orders() {
     a_long_scan_names_the_next_step(&browser).await;
 
     run(&cluster, "order setup --index");
-    for view in ["order_index_by_time", "order_index_by_status"] {
+    for view in ["order_index_by_time", "order_index_by_status", "order_index_by_change"] {
         index_is(&browser, view, "Healthy").await;
     }
     browser.visit("orders").await;
@@ -92,6 +92,7 @@ async fn the_console_lists_counts_finds_and_shows_orders() {
     the_search_finds_ids_keys_and_users(&browser, &cluster).await;
     an_order_shows_all_its_parts(&browser, &cluster).await;
     credit_notes_and_erased_orders_are_marked(&browser, &cluster).await;
+    a_late_payment_is_shown_and_found_by_its_time(&browser, &cluster).await;
     a_list_names_the_view_that_it_waits_for(&browser, &cluster).await;
 }
 
@@ -224,15 +225,17 @@ async fn an_order_shows_all_its_parts(browser: &Browser, cluster: &Cluster) {
     let id = create(cluster, &format!("--user guest --key web-1 --amount 17.40 --currency EUR {items} {fields}"));
     cluster.trivet(&["order", "transition", &id, "paid", "--who", "till", "--note", MARKUP]).ok();
     run(cluster, &format!(r#"order update {id} --to packed --who bo --fields {{"gift":null,"box":7}} --job labels"#));
-    run(cluster, &format!("order update {id} --refund 2.50 --user ana --who support"));
+    run(cluster, &format!("order update {id} --refund 2.50 --return tea --user ana --who support"));
 
     browser.go("orders").await;
     browser.shows(".listed tr:first-child [data-name=Amount]", "14.90 EUR").await;
     browser.click(IDS).await;
     for (part, texts) in [
         ("h1", &[&id, "Paid"][..]),
-        (".order .facts", &["ana", "web-1", "after refunds\n14.90 EUR", "refunds\n2.50 EUR", "Step\npacked"]),
-        (".items", &["tea\nsize: L", "6.25 EUR", "post Without stock"]),
+        (".order .facts", &["ana", "web-1", "after refunds\n14.90 EUR", "Step\npacked", "Last change"]),
+        (".order .facts", &["Ordered\n17.40 EUR", "Received\n17.40 EUR", "Refunded\n2.50 EUR", "Kept\n14.90 EUR"]),
+        (".refunds li", &["2.50 EUR by support", "Returned 1 × tea"]),
+        (".items", &["tea 1 returned\nsize: L", "6.25 EUR", "post Without stock"]),
         (".fields", &["points\n1152921504606846977", "zip\n01067", "box\n7"]),
         (".trace li:first-child", &["Paid by till", MARKUP]),
         (".updates li:first-child", &["by support", "Refunded 2.50 EUR", "from the user guest to ana"]),
@@ -252,6 +255,7 @@ async fn an_order_shows_all_its_parts(browser: &Browser, cluster: &Cluster) {
 
 async fn credit_notes_and_erased_orders_are_marked(browser: &Browser, cluster: &Cluster) {
     let credit = create(cluster, "--user cy --key return-1 --amount 1500 --credit-note --currency JPY");
+    run(cluster, &format!("order transition {credit} cancelled"));
     run(cluster, "order erase --user cy --yes");
     browser.go(&format!("order?id={credit}")).await;
     browser.shows(".order .facts", "Credit note\n-1500.00 JPY").await;
@@ -264,6 +268,30 @@ async fn credit_notes_and_erased_orders_are_marked(browser: &Browser, cluster: &
     browser.click(".match a").await;
     browser.shows("h1", "Archived").await;
     browser.shows(".order .facts", "11.00").await;
+}
+
+async fn a_late_payment_is_shown_and_found_by_its_time(browser: &Browser, cluster: &Cluster) {
+    run(cluster, "order create --user dee --key late-1 --amount 8 --created 2020-01-01");
+    let late = create(cluster, "--user dee --key late-2 --amount 9 --created 2020-01-01");
+    run(cluster, &format!("order transition {late} cancelled"));
+    let refused = cluster.trivet(&["order", "transition", &late, "paid", "-o", "json"]).json_whatever();
+
+    // The field has the time of the browser's zone.
+    let local = format!("{0} - new Date({0}).getTimezoneOffset() * 60000", refused["changed_ms"]);
+    let since = browser.value(&format!("new Date({local}).toISOString().slice(0, -1)")).await;
+    browser.go(&format!("orders?changed={}", since.as_str().expect("a time"))).await;
+    lists(browser, std::slice::from_ref(&late)).await;
+    browser.click(".count").await;
+    browser.shows(".total", "1 order in all").await;
+    browser.click(".tabs a[href$='status=paid']").await;
+    browser.shows(".empty", "No order with this status has changed").await;
+    browser.go("orders?changed=soon").await;
+    browser.shows("[role=alert]", "is not valid").await;
+
+    browser.go(&format!("order?id={late}")).await;
+    browser.shows(".late", "Do not ship the order, and refund 9.00").await;
+    browser.shows(".updates", "Received 9.00 after the cancellation").await;
+    browser.check("late-payment").await;
 }
 
 async fn a_list_names_the_view_that_it_waits_for(browser: &Browser, cluster: &Cluster) {

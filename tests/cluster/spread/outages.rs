@@ -28,14 +28,15 @@ const LIST: &str =
 const TOTALS: &str = r#"
 kind = "aggregate"
 [aggregates]
-orders = "count"
-spent = "sum(amount)"
-first = "min(created_ms)"
-last = "max(created_ms)"
-trivet_credit = "sum(trivet_credit)"
+orders = "sum(status in ['cancelled', 'refunded'] || coalesce(trivet_late_payment, 0) > 0 ? 0 : 1)"
+spent = "sum(status in ['cancelled', 'refunded'] || coalesce(trivet_late_payment, 0) > 0 ? 0 : amount)"
+first = "min(status in ['cancelled', 'refunded'] || coalesce(trivet_late_payment, 0) > 0 ? null : created_ms)"
+last = "max(status in ['cancelled', 'refunded'] || coalesce(trivet_late_payment, 0) > 0 ? null : created_ms)"
+trivet_credit = "sum(status in ['cancelled', 'refunded'] || coalesce(trivet_late_payment, 0) > 0 ? 0 : coalesce(trivet_credit, 0))"
+total_refunded = "sum(status == 'refunded' ? coalesce(trivet_late_payment, amount + coalesce(trivet_refunded, 0)) : coalesce(trivet_refunded, 0))"
 [[sources]]
 table = "orders"
-where = "doc.status != 'cancelled' && doc.status != 'refunded'"
+where = "doc.status != 'cancelled' || has(doc.trivet_refunded)"
 partition_by = "user_id"
 group_by = ["trivet_currency"]
 "#;

@@ -21,7 +21,8 @@ pub use report::{
     MirrorReport, MirrorSchema, MirrorState, MirrorStatus, MirrorVerification, MirroredTable, ShardSurvey, SwitchReview,
 };
 pub use row::{
-    IDEMPOTENCY_TABLE, LEASES_TABLE, MIRROR_HOLD_MS_DEFAULT, MirrorRole, MirrorRow, is_mirrored, is_reserved_name,
+    ERASURES_TABLE, IDEMPOTENCY_TABLE, LEASES_TABLE, MIRROR_HOLD_MS_DEFAULT, MirrorRole, MirrorRow, is_mirrored,
+    is_reserved_name,
 };
 pub use takeovers::{CopiedPeriod, Takeovers, WriteFloor};
 pub use transition::{MirrorFacts, no_mirror};

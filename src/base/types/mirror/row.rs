@@ -12,6 +12,8 @@ use crate::types::{ClusterId, LINKS_TABLE, LinkId, QUOTAS_TABLE, TableId, Timest
 pub const IDEMPOTENCY_TABLE: &str = "trivet.idempotency";
 /// The table of all named leases.
 pub const LEASES_TABLE: &str = "trivet.leases";
+/// The table that records erasures, so that a restore cannot undo them.
+pub const ERASURES_TABLE: &str = "trivet.erasures";
 /// The default of [`MirrorRow::hold_ms`]: a day.
 pub const MIRROR_HOLD_MS_DEFAULT: u64 = 24 * 3_600 * 1_000;
 /// How much more history than needed both clusters keep, in milliseconds.
@@ -19,7 +21,7 @@ const KEEP_MARGIN_MS: u64 = 60_000;
 
 /// Whether a mirror copies the table, or the definition of the view, with this name.
 pub fn is_mirrored(name: &str) -> bool {
-    name == IDEMPOTENCY_TABLE || !(name == "system" || name.starts_with("trivet."))
+    [IDEMPOTENCY_TABLE, ERASURES_TABLE].contains(&name) || !(name == "system" || name.starts_with("trivet."))
 }
 
 /// Whether a mirror would omit a user's table with this name, because it looks like a table of the cluster itself.
@@ -27,7 +29,9 @@ pub fn is_reserved_name(name: &str) -> bool {
     // A restore derives temporary names from that of a table.
     let belongs_to = |own: &str| name.strip_prefix(own).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'));
     !is_mirrored(name)
-        && !["system", IDEMPOTENCY_TABLE, LEASES_TABLE, LINKS_TABLE, QUOTAS_TABLE].into_iter().any(belongs_to)
+        && !["system", ERASURES_TABLE, IDEMPOTENCY_TABLE, LEASES_TABLE, LINKS_TABLE, QUOTAS_TABLE]
+            .into_iter()
+            .any(belongs_to)
 }
 
 /// The role of a cluster in a pair. Only a primary accepts the writes of clients.

@@ -5,6 +5,8 @@
 
 use std::collections::BTreeSet;
 
+use trivet_client::orders::own_fields::LATE_PAYMENT_FIELD;
+
 use super::convert::{Converter, JsonObject};
 use super::expression::Expression;
 use super::mapping::{Origins, REFUNDED_FIELD};
@@ -13,7 +15,7 @@ use super::numbers;
 use super::record::{FileRecord, Value};
 
 /// The expressions for these fields get `$2.70` as a number.
-const MONEY_FIELDS: [&str; 4] = ["amount", "price", "total", REFUNDED_FIELD];
+const MONEY_FIELDS: [&str; 5] = ["amount", "price", "total", REFUNDED_FIELD, LATE_PAYMENT_FIELD];
 const ID_FIELDS: [&str; 4] = ["order_id", "business_key", "user_id", "product_id"];
 
 impl Converter {

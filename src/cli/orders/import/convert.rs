@@ -3,6 +3,7 @@
 //! Stored amounts and quantities have no sign. So an order with a negative amount becomes a credit note. An item
 //! has at least one piece, so the lines with the quantity 0 go into an own field.
 
+mod currency;
 mod signs;
 mod values;
 
@@ -11,11 +12,11 @@ use std::collections::BTreeMap;
 
 use serde_json::value::RawValue;
 use trivet_client::orders::Status;
-use trivet_client::orders::own_fields::{CREDIT_FIELD, CURRENCY_FIELD};
+use trivet_client::orders::own_fields::{CREDIT_FIELD, CURRENCY_FIELD, LATE_PAYMENT_FIELD, RETURNED_FIELD};
 
 use self::signs::{SignedItem, check_cancelled_totals, has_negative_prices, is_credit, sum};
 use super::mapping::{OrderMapping, Origins, REFUNDED_FIELD};
-use super::money::{self, SeenSigns};
+use super::money::SeenSigns;
 use super::numbers::{self, ExactDecimal};
 use super::record::{FileRecord, Line, Value};
 use crate::common::text;
@@ -36,6 +37,8 @@ pub struct Notation {
     pub verbatim: Vec<String>,
     /// The value of `--decimal`.
     pub decimal: Option<Mark>,
+    /// Columns that tell two orders with one id apart, in an export that can have such orders.
+    pub identifying: Vec<String>,
 }
 
 /// Where the items of an order are.
@@ -127,6 +130,7 @@ impl Converter {
         self.signs.begin_order();
         let (records, other_file) = records.split_at_mut(records.partition_point(|record| !record.line.is_of_items()));
         check_count(records, other_file, place)?;
+        self.check_one_order(records)?;
         if self.mapping.has_expressions {
             self.compute_all(&self.mapping.order, records)?;
             self.compute_items(if place == ItemPlace::Lines { records } else { other_file })?;
@@ -149,6 +153,7 @@ impl Converter {
             ItemPlace::OtherFile => self.joined(part, other_file)?,
         };
         let items = items.iter().map(|record| self.item(record)).collect::<Result<Vec<_>, _>>()?;
+        self.check_no_refund_line(&items)?;
 
         let (signed, amount) = self.amount(part, &items, status, place)?;
         let is_credit = is_credit(signed, &items)?;
@@ -173,13 +178,16 @@ impl Converter {
             self.remark(format!("an order keeps its lines with the quantity 0 in {CANCELLED_FIELD}"));
             order.add(CANCELLED_FIELD, stored(true)?);
         }
+        if let Some(returned) = self.returned(&items)? {
+            order.add(RETURNED_FIELD, returned);
+        }
         if let Some(id) = lost_id {
             order.add_text("source_order_id", &id);
         }
 
         // The currency comes after all amounts, because their signs must fit it.
         self.add_mapped(&mut order, part, &[CURRENCY_FIELD])?;
-        if let Some(code) = self.currency(part)? {
+        if let Some(code) = self.currency(part, &items, place)? {
             order.add_text(CURRENCY_FIELD, &code);
         }
         if place != ItemPlace::Lines {
@@ -189,6 +197,22 @@ impl Converter {
             self.add_rest(&mut order, part, &[part.origins, &self.mapping.item]);
         }
         Ok(order.into_json())
+    }
+
+    /// Fails if the lines belong to several orders. Any advice about a single field would merge them.
+    fn check_one_order(&self, records: &[FileRecord<'_>]) -> Result<(), String> {
+        for column in &self.notation.identifying {
+            let cells = records.iter().filter_map(|record| record.cell(column, column));
+            let mut cells = cells.filter(|cell| !self.is_empty(cell));
+            let Some(first) = cells.next() else { continue };
+            if let Some(other) = cells.find(|other| !other.json.eq_ignore_ascii_case(first.json)) {
+                return Err(other.error(&format!(
+                    "shows another order with the same name as that on line {}: rename one of them, on all its lines",
+                    first.line
+                )));
+            }
+        }
+        Ok(())
     }
 
     /// Whether the first of several lines only sums up the others, as in the reports of eBay.
@@ -276,11 +300,19 @@ impl Converter {
         if texts.any(|text| text.contains(|sign: char| sign.is_ascii_digit())) { Err(why) } else { Ok(None) }
     }
 
-    fn currency(&self, part: MappedRecords<'_>) -> Result<Option<String>, String> {
-        match self.optional(part, CURRENCY_FIELD, |value| value.read(money::currency_code))? {
-            Some((code, value)) if value.is_default() => self.signs.currency(None, Some(code)),
-            stated => self.signs.currency(stated.map(|(code, _)| code), None),
+    /// The JSON of the pieces that have left the order, by product; `None` if there are none.
+    fn returned(&self, items: &[SignedItem<'_>]) -> Result<Option<serde_json::Value>, String> {
+        let mut returned = BTreeMap::<String, i64>::new();
+        for item in items.iter().filter(|item| item.part.origins.contains_key(RETURNED_FIELD)) {
+            let pieces = self.optional(item.part, RETURNED_FIELD, |value| self.number(value, numbers::quantity))?;
+            let Some((pieces, value)) = pieces.filter(|(pieces, _)| *pieces != 0) else { continue };
+            if !(1..=item.quantity.0).contains(&pieces) {
+                return Err(value.error(&format!("is not from 0 to the quantity {}: correct it", item.quantity.0)));
+            }
+            let (product, _) = self.required(item.part, "product_id", |value| self.id(value))?;
+            *returned.entry(product).or_default() += pieces;
         }
+        Ok((!returned.is_empty()).then(|| serde_json::Value::from_iter(returned)))
     }
 
     fn stored_item(&self, item: &SignedItem<'_>, price_sign: i64, place: ItemPlace) -> Result<String, String> {
@@ -302,7 +334,10 @@ impl Converter {
             stored.add("total", total);
         }
 
-        let except: &[&str] = if place == ItemPlace::OtherFile { &["price", "order_id"] } else { &["price"] };
+        let except: &[&str] = match place {
+            ItemPlace::OtherFile => &["price", RETURNED_FIELD, "order_id"],
+            _ => &["price", RETURNED_FIELD],
+        };
         self.add_mapped(&mut stored, item.part, except)?;
         let used = [&self.mapping.item, &self.mapping.order];
         self.add_rest(&mut stored, item.part, if place == ItemPlace::Lines { &used } else { &used[..1] });
@@ -360,9 +395,13 @@ impl Converter {
         Ok((exact, amount.to_string()))
     }
 
-    /// The earliest creation time, or the latest time of an update, among the lines of an order.
+    /// The earliest creation time, or the latest time of an update, among the lines of an order. A line may list
+    /// the times of several updates.
     fn time(&self, part: MappedRecords<'_>, field: &str) -> Result<Option<u64>, String> {
         let mut values = self.values(part, field);
+        if field == "updated_ms" {
+            values = values.into_iter().flat_map(Value::elements).filter(|value| !self.is_empty(value)).collect();
+        }
         values.dedup_by_key(|value| value.json);
         let times = values.into_iter().map(|value| Ok((self.time_ms(value)?, value)));
         let mut times = times.collect::<Result<Vec<_>, String>>()?;
@@ -387,8 +426,8 @@ impl Converter {
             {
                 match field.as_str() {
                     _ if part.origins[field].is_matched => object.add(field, self.without_text_marker(value)),
-                    REFUNDED_FIELD if value.is_text() || value.expression.is_some() => {
-                        object.add(field, self.refund(value)?)
+                    REFUNDED_FIELD | LATE_PAYMENT_FIELD if value.is_text() || value.expression.is_some() => {
+                        object.add(field, self.stored_amount(value)?)
                     }
                     _ => object.add(field, value.json),
                 }
@@ -461,7 +500,7 @@ impl Converter {
             if read(other)? != agreed {
                 let remedy = match field {
                     "amount" => "map the total of a line to items.total".to_owned(),
-                    "business_key" | "user_id" | "status" | CURRENCY_FIELD | REFUNDED_FIELD => {
+                    "business_key" | "user_id" | "status" | CURRENCY_FIELD | REFUNDED_FIELD | LATE_PAYMENT_FIELD => {
                         "correct one of them".to_owned()
                     }
                     _ => format!("map the column to items.{field}"),
@@ -512,7 +551,8 @@ impl JsonObject {
         self.0.push((name.to_owned(), json.to_string()));
     }
 
-    fn add_text(&mut self, name: &str, text: &str) {
+    /// Appends a field whose value is a text.
+    pub fn add_text(&mut self, name: &str, text: &str) {
         self.add(name, serde_json::Value::from(text));
     }
 

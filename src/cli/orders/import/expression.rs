@@ -1,4 +1,4 @@
-//! Recognizes, compiles and evaluates the expressions in `--map`.
+//! Recognizes, compiles and evaluates the expressions in `--map` and `--where`.
 //!
 //! Each is the only computed field of a view that is never created, so it means exactly what it means in a view.
 
@@ -31,8 +31,8 @@ struct ResultRow<'a> {
 }
 
 impl Expression {
-    /// Compiles an expression. The error is a whole sentence.
-    pub fn compile(text: &str, number: usize) -> Result<Expression, String> {
+    /// Compiles an expression. `header` is `None` for a JSON file. The error is a whole sentence.
+    pub fn compile(text: &str, number: usize, header: Option<&[String]>) -> Result<Expression, String> {
         // With `stop`, a failed calculation is an error instead of a null.
         let source =
             json!({"table": "t", "partition_by": [], "fields": {RESULT_FIELD: text}, "include": [RESULT_FIELD]});
@@ -46,12 +46,16 @@ impl Expression {
         let unquoted = unquoted_bytes(text).unwrap_or_default();
         let uses: Vec<_> = unquoted.into_iter().filter_map(|(at, _)| after_doc(text, at)).map(field_name).collect();
         let reads_all = uses.is_empty() || uses.contains(&None);
-        Ok(Expression {
-            number,
-            columns: uses.into_iter().flatten().map(str::to_owned).collect(),
-            reads_all,
-            projector,
-        })
+        let columns: BTreeSet<String> = uses.into_iter().flatten().map(str::to_owned).collect();
+
+        // The reader reports the other missing columns, with the whole header.
+        let header = header.unwrap_or_default();
+        for name in columns.iter().filter(|name| !header.contains(name)) {
+            if let Some(column) = header.iter().find(|column| column.to_lowercase() == name.to_lowercase()) {
+                return Err(format!("the file has no column '{name}': write '{column}'"));
+            }
+        }
+        Ok(Expression { number, columns, reads_all, projector })
     }
 
     /// The result for a JSON object, as JSON. The error is a whole sentence.

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use trivet_client::orders::Status;
-use trivet_client::orders::own_fields::CURRENCY_FIELD;
+use trivet_client::orders::own_fields::{CURRENCY_FIELD, LATE_PAYMENT_FIELD, RETURNED_FIELD};
 
+use super::condition::Condition;
 use super::expression::{self, Expression};
 use super::numbers::Rounding;
 use super::times::TimeOptions;
@@ -16,8 +17,8 @@ pub const REFUNDED_FIELD: &str = "trivet_refunded";
 const ORDER_FIELDS: [&str; 9] =
     ["order_id", "business_key", "user_id", "status", "amount", "items", "created_ms", "updated_ms", CURRENCY_FIELD];
 const ITEM_FIELDS: [&str; 3] = ["product_id", "quantity", "price"];
-/// The optional fields that hold amounts.
-const AMOUNT_FIELDS: [&str; 2] = ["total", REFUNDED_FIELD];
+/// The optional fields that hold amounts or pieces.
+const NUMBER_FIELDS: [&str; 4] = ["total", REFUNDED_FIELD, LATE_PAYMENT_FIELD, RETURNED_FIELD];
 /// The fields that the CSV reader must not turn into numbers. Several of them can share a column.
 const TEXT_FIELDS: [&str; 7] =
     ["order_id", "business_key", "user_id", "status", "created_ms", "updated_ms", "product_id"];
@@ -29,6 +30,9 @@ pub struct MappingOptions {
     /// [default: the same names]
     #[arg(long, value_name = "FIELD=COLUMN")]
     map: Vec<String>,
+    /// Skip the lines for which this expression is false, such as 'doc.Type == "Order"'
+    #[arg(long = "where", value_name = "CONDITION")]
+    condition: Option<String>,
     /// Values for fields that are missing or empty, such as status=completed,user_id=guest
     #[arg(long, value_name = "FIELD=VALUE")]
     default: Vec<String>,
@@ -121,6 +125,8 @@ pub struct OrderMapping {
     pub order: Origins,
     /// The fields of an item.
     pub item: Origins,
+    /// Selects the lines in the file of the orders.
+    pub condition: Option<Condition>,
     /// Columns that become no own fields.
     pub omitted: Vec<String>,
     /// How amounts are rounded.
@@ -137,12 +143,13 @@ pub struct OrderMapping {
 impl OrderMapping {
     /// Checks the options.
     pub fn new(options: MappingOptions, headers: &Headers) -> Result<OrderMapping, String> {
-        let MappingOptions { map, default, status, omit, round, times } = options;
+        let MappingOptions { map, condition, default, status, omit, round, times } = options;
         let mut mapping = OrderMapping {
             keeps_valid_orders: [&map, &default, &status, &omit].iter().all(|list| list.is_empty())
                 && times.time_format.is_none(),
             order: Origins::new(),
             item: Origins::new(),
+            condition: condition.map(|text| Condition::compile(&text, headers.orders.as_deref())).transpose()?,
             omitted: headers.expand(&omit),
             has_expressions: false,
             rounding: round,
@@ -275,7 +282,8 @@ impl OrderMapping {
 
     /// Adds what the reader must know about a file that has these fields. `omitted` are its columns of `--omit`.
     pub fn shape(mut shape: Shape, fields: &[&Origins], omitted: Vec<String>) -> Shape {
-        let mut used = Vec::new();
+        let of_condition = shape.mapped.clone();
+        let mut used = Vec::from_iter(&of_condition);
         for (field, origin) in fields.iter().copied().flatten() {
             let columns = origin.column.iter().chain(origin.expression.iter().flat_map(|it| &it.columns));
             if origin.is_mapped || origin.is_matched || field == "order_id" {
@@ -296,12 +304,24 @@ impl OrderMapping {
     /// Whether a standard field or an expression reads the column, and so decides what each of its cells means.
     pub fn interprets(&self, column: &str) -> bool {
         let is_standard = |field: &str| {
-            ORDER_FIELDS.contains(&field) || ITEM_FIELDS.contains(&field) || AMOUNT_FIELDS.contains(&field)
+            ORDER_FIELDS.contains(&field) || ITEM_FIELDS.contains(&field) || NUMBER_FIELDS.contains(&field)
         };
-        self.order.iter().chain(&self.item).any(|(field, origin)| {
-            (is_standard(field) && origin.column.as_deref() == Some(column))
-                || origin.expression.iter().flat_map(|it| &it.columns).any(|read| read == column)
-        })
+        let is_selected_by = self.condition.as_ref().is_some_and(|condition| condition.columns().contains(column));
+        is_selected_by
+            || self.order.iter().chain(&self.item).any(|(field, origin)| {
+                (is_standard(field) && origin.column.as_deref() == Some(column))
+                    || origin.expression.iter().flat_map(|it| &it.columns).any(|read| read == column)
+            })
+    }
+
+    /// Whether a column gives the currency by its name alone. An option that names the column prevents that.
+    pub fn is_currency_column(&self, column: &str) -> bool {
+        let is_taken = |origin: &FieldOrigin| {
+            origin.is_mapped && origin.column.as_ref().is_some_and(|name| name.eq_ignore_ascii_case(column))
+        };
+        column.eq_ignore_ascii_case("currency")
+            && !self.omitted.iter().any(|name| name.eq_ignore_ascii_case(column))
+            && !self.order.iter().chain(&self.item).any(|(field, origin)| field != CURRENCY_FIELD && is_taken(origin))
     }
 
     /// A note if the file seems to name currencies that the totals will not see.
@@ -312,7 +332,8 @@ impl OrderMapping {
         let columns = headers.orders.iter().flatten().filter(|column| column.to_lowercase().contains("currency"));
         let found: Vec<&String> = mapped.chain(columns).collect();
 
-        let is_named = currency.is_mapped || currency.default.is_some() || found.iter().any(|it| *it == CURRENCY_FIELD);
+        let has_column = found.iter().any(|it| *it == CURRENCY_FIELD || self.is_currency_column(it));
+        let is_named = currency.is_mapped || currency.default.is_some() || has_column;
         let column = found.first().filter(|_| !is_named)?;
         Some(format!(
             "{column} is only an own field; totals keep currencies apart with --map '{CURRENCY_FIELD}={column}'"
@@ -345,16 +366,7 @@ fn compile(text: &str, columns: Option<&[String]>, number: usize) -> Result<Opti
     if is_name || !expression::reads_doc(text) {
         return Ok(None);
     }
-
-    // The reader reports the other missing columns, with the whole header.
-    let expression = Expression::compile(text, number)?;
-    let columns = columns.unwrap_or_default();
-    for name in expression.columns.iter().filter(|name| !columns.contains(name)) {
-        if let Some(column) = columns.iter().find(|column| column.to_lowercase() == name.to_lowercase()) {
-            return Err(format!("the file has no column '{name}': write '{column}'"));
-        }
-    }
-    Ok(Some(expression))
+    Expression::compile(text, number, columns).map(Some)
 }
 
 fn status_word(word: &str) -> String {

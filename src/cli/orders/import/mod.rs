@@ -2,12 +2,14 @@
 //!
 //! `files` opens the files, and the reader of `trivet import` turns them into rows. `source` collects the rows of each
 //! order, and `convert` builds its document as `mapping` says, with `numbers`, `money` and `times` for single values,
-//! and `computed` for expressions. `shopify` supplies the mapping for the exports of that shop system.
+//! and `computed` for expressions. `condition` selects the rows. `shopify` supplies the mapping for the exports of that
+//! shop system.
 //!
 //! An import never changes an order, so a wrong guess would stay. A value with two meanings therefore rejects its
 //! order.
 
 mod computed;
+mod condition;
 mod convert;
 mod expression;
 mod files;
@@ -38,7 +40,7 @@ use trivet_orders::CheckedImport;
 use self::files::OpenedOrders;
 use self::mapping::MappingOptions;
 use self::report::ImportReport;
-use self::source::OrderSource;
+use self::source::{FileSummary, OrderSource};
 use crate::common::exit::{Ended, Stop};
 use crate::common::global::Global;
 use crate::common::limits::DryRun;
@@ -57,7 +59,8 @@ const SAMPLE_ORDERS: u64 = 3;
 /// The file is CSV with one line for each item, or JSON, and may be gzipped. An order needs order_id, user_id, status
 /// and created_ms, and may have business_key, amount and updated_ms. An item needs product_id and quantity, and may have
 /// price or items.total. In JSON, items is the list of an order's items. All other columns become own fields.
-/// The CSV export of Shopify needs no options; --dry-run prints its mapping.
+/// A column named currency gives the currency of the order. Shopify's CSV and JSON need no options; --dry-run prints
+/// their mapping.
 ///
 /// Orders that exist stay unchanged, so you can run the command again. If the file has other content for one, the command
 /// exits with 1. An order that is invalid, or whose id or business key is taken, is rejected whole: the command imports
@@ -76,6 +79,7 @@ Examples:
   trivet order import sales.csv --map order_id=Invoice,user_id=Customer,created_ms=Date \\
     --map product_id=Article,quantity=Pieces,price=Price \\
     --default status=completed --time-zone Europe/London --dry-run
+  trivet order import report.csv --where 'doc.Type == \"Order\"' --null=--
   trivet order import lost.jsonl --replay --dry-run")]
 pub struct Import {
     /// File with the orders; '-' reads the standard input
@@ -86,10 +90,13 @@ pub struct Import {
     /// JSON: the path of the list that holds the orders, such as payload.Orders
     #[arg(long, value_name = "PATH")]
     list: Option<String>,
+    /// CSV: a text that stands for an empty cell, as in --null=--; may be repeated
+    #[arg(long, value_name = "TEXT", allow_hyphen_values = true)]
+    null: Vec<String>,
     #[command(flatten)]
     mapping: MappingOptions,
     /// Bring back the orders and steps that a promotion has lost
-    #[arg(long, conflicts_with_all = ["items", "list", "map", "default", "status", "omit", "round", "TimeOptions", "FileOptions"])]
+    #[arg(long, conflicts_with_all = ["items", "list", "null", "map", "condition", "default", "status", "omit", "round", "TimeOptions", "FileOptions"])]
     replay: bool,
     /// Check the whole file and show the first orders; write nothing
     #[arg(long)]
@@ -137,7 +144,7 @@ impl OrderGroup {
 /// Reads the file on another thread, so that a slow pipe does not delay the calls in progress.
 struct GroupReader {
     groups: mpsc::Receiver<OrderGroup>,
-    thread: Task<Result<Vec<String>, String>>,
+    thread: Task<Result<FileSummary, String>>,
 }
 
 impl GroupReader {
@@ -145,7 +152,7 @@ impl GroupReader {
         let (sender, groups) = mpsc::channel(GROUPS_AT_ONCE);
         let thread = spawn_blocking(move || {
             let mut group = OrderGroup::default();
-            let notes = source.read(|candidate| {
+            let summary = source.read(|candidate| {
                 match candidate {
                     Ok((line, order)) => {
                         group.bytes += order.document().len();
@@ -162,13 +169,13 @@ impl GroupReader {
 
             // The receiver is gone only if the import has failed.
             let _ = sender.blocking_send(group);
-            Ok(notes)
+            Ok(summary)
         });
         GroupReader { groups, thread }
     }
 
-    /// The notes about the file, or the error that ended the reading.
-    async fn notes(self, file: &Path) -> Ended<Vec<String>> {
+    /// The summary of the file, or the error that ended the reading.
+    async fn summary(self, file: &Path) -> Ended<FileSummary> {
         let read = self.thread.await.unwrap_or_else(|_| Err("the reader has failed: run the command again".to_owned()));
         read.map_err(|error| Stop::error(error).about(file.display()))
     }
@@ -215,18 +222,20 @@ pub async fn run(args: Import, global: &Global) -> Ended {
     }
     // The stream borrows `reader`, which the next line needs.
     drop(imported);
-    report.finish(&reader.notes(&args.file).await?);
+    let FileSummary { notes, skipped } = reader.summary(&args.file).await?;
+    report.finish(&notes);
 
     let ImportReport { written, present, different, rejected, .. } = report;
     let seconds = (clock.now() - start).as_millis() as f64 / 1e3;
     if global.json() {
-        say!(
-            "{}",
-            json!({"imported": written, "present": present, "different": different, "rejected": rejected, "seconds": seconds})
-        );
+        let summary = json!({
+            "imported": written, "present": present, "different": different, "rejected": rejected, "skipped": skipped,
+            "seconds": seconds,
+        });
+        say!("{summary}");
     } else {
         let present = if present > 0 { format!("; {present} existed already") } else { String::new() };
-        say!("imported {} in {seconds:.1} s{present}", text::count(written, "order"));
+        say!("imported {} in {seconds:.1} s{present}{}", text::count(written, "order"), about_skipped(skipped));
     }
     report.exit()
 }
@@ -257,10 +266,12 @@ async fn dry_run(args: &Import, global: &Global) -> Ended {
         report.show_progress();
     }
 
-    report.finish(&reader.notes(&args.file).await?);
+    let FileSummary { notes, skipped } = reader.summary(&args.file).await?;
+    report.finish(&notes);
 
     if global.json() {
-        let mut summary = json!({"orders": report.written, "items": items, "rejected": report.rejected});
+        let mut summary =
+            json!({"orders": report.written, "items": items, "rejected": report.rejected, "skipped": skipped});
         if let Some(arguments) = recognized {
             summary["mapping"] = arguments.into();
         }
@@ -270,9 +281,14 @@ async fn dry_run(args: &Import, global: &Global) -> Ended {
             say!("{}", text::show(sample));
         }
         let orders = text::count(report.written, "valid order");
-        say!("{orders} with {}; nothing written (--dry-run)", text::count(items, "item"));
+        say!("{orders} with {}{}; nothing written (--dry-run)", text::count(items, "item"), about_skipped(skipped));
     }
     report.exit()
+}
+
+/// The part of the last line that counts what `--where` has skipped.
+fn about_skipped(lines: u64) -> String {
+    if lines > 0 { format!("; skipped {}", text::count(lines, "line")) } else { String::new() }
 }
 
 /// Writes options with their values as the continued lines of a shell command.

@@ -167,6 +167,14 @@ impl<'a> Value<'a> {
         }
     }
 
+    /// The elements of a list. Any other value is its only element.
+    pub fn elements(self) -> Vec<Value<'a>> {
+        match serde_json::from_str::<Vec<&'a RawValue>>(self.json) {
+            Ok(list) => list.into_iter().map(|element| Value { json: element.get(), ..self }).collect(),
+            Err(_) => vec![self],
+        }
+    }
+
     /// Whether the JSON is a string.
     pub fn is_text(&self) -> bool {
         self.json.starts_with('"')

@@ -1,9 +1,13 @@
-//! Recognizes the CSV export of Shopify's order list, and chooses the options for it.
+//! Recognizes the CSV export of Shopify's order list, and chooses the options for it. `json` does so for its API.
 //!
 //! The export has one line for each item. Only the first line of an order has its statuses, totals and addresses. The
 //! mapping consists of ordinary options, so a user can give them again and adapt them.
 
-use super::mapping::MappingOptions;
+pub mod json;
+
+use trivet_client::orders::own_fields::LATE_PAYMENT_FIELD;
+
+use super::mapping::{MappingOptions, OrderMapping, REFUNDED_FIELD};
 
 /// Shopify's words for an order that is not paid in full, and for the other payments that are no status of Trivet.
 const STATUS_WORDS: [&str; 3] = [
@@ -11,6 +15,8 @@ const STATUS_WORDS: [&str; 3] = [
     "unpaid=awaiting_payment,due=awaiting_payment,overdue=awaiting_payment,expired=awaiting_payment",
     "partially_refunded=paid,voided=cancelled",
 ];
+/// Shopify's words for an order whose whole payment has arrived, and has not all gone back.
+const PAID_WORDS: &str = r#"["paid", "partially_refunded"]"#;
 /// Columns whose digits are no numbers.
 const TEXT_COLUMNS: [&str; 10] = [
     "Lineitem sku",
@@ -57,11 +63,12 @@ impl<'a> ShopifyHeader<'a> {
         let fields = [
             ("order_id", plain("Name")),
             ("created_ms", plain("Created at")),
+            ("updated_ms", self.times()),
             ("user_id", self.user(given.has_default("user_id"))),
             ("status", self.status()),
             ("amount", amount.or_else(|| plain("Total"))),
-            // The refund is right only beside the amount that it has lowered.
-            ("trivet_refunded", refunded.filter(|_| !given.maps("amount"))),
+            (REFUNDED_FIELD, refunded),
+            (LATE_PAYMENT_FIELD, self.payment_of_cancelled()),
             ("trivet_currency", plain("Currency")),
             ("product_id", first_of([self.read("Lineitem sku"), self.read("Lineitem name")])),
             ("quantity", plain("Lineitem quantity")),
@@ -70,14 +77,37 @@ impl<'a> ShopifyHeader<'a> {
             ("items.*", items.map(|(prefix, _)| format!("{prefix} *"))),
             ("*", Some("*".to_owned())),
         ];
-        let map = fields.into_iter().filter(|(field, _)| !given.maps(field));
-        let map = map.filter_map(|(field, origin)| Some(format!("{field}={}", origin.filter(|it| !given.omits(it))?)));
 
         let text = TEXT_COLUMNS.into_iter().filter_map(|name| match name.strip_suffix('*') {
             Some(prefix) => self.columns.iter().any(|column| column.starts_with(prefix)).then(|| name.to_owned()),
             None => plain(name),
         });
-        ShopifyOptions { map: map.collect(), status: STATUS_WORDS.map(str::to_owned).into(), text: text.collect() }
+        ShopifyOptions::new(fields, text.collect(), given)
+    }
+
+    /// Shopify allows several orders with one name. If the name is the order id, these columns tell them apart.
+    pub fn identifying_columns(&self, mapping: &OrderMapping) -> Vec<String> {
+        let has_name_as_id =
+            mapping.order["order_id"].column.as_ref().is_some_and(|id| id.eq_ignore_ascii_case("Name"));
+        let columns = ["Id", "Created at", "Email", "Total"].into_iter().filter(|_| has_name_as_id);
+        columns.filter_map(|name| self.column(name)).map(str::to_owned).collect()
+    }
+
+    /// The list of all times of an order. The export has none for a refund.
+    fn times(&self) -> Option<String> {
+        let times = [self.read("Created at"), self.read("Paid at"), self.read("Fulfilled at"), self.cancelled_at()];
+        let times: Vec<String> = times.into_iter().flatten().collect();
+        (times.len() > 1).then(|| format!("[{}]", times.join(", ")))
+    }
+
+    fn cancelled_at(&self) -> Option<String> {
+        self.read("Cancelled at").or_else(|| self.read("Canceled at"))
+    }
+
+    /// Shopify can cancel an order and keep its money. Without this field, a cancelled order counts as unpaid.
+    fn payment_of_cancelled(&self) -> Option<String> {
+        let (at, payment, total) = (self.cancelled_at()?, self.read("Financial Status")?, self.read("Total")?);
+        Some(format!("{at} != null && lower({payment}) in {PAID_WORDS} && {total} > 0 ? {total} : null"))
     }
 
     /// Each guest gets a user id of their own, because lists, totals and an erasure must not mix strangers.
@@ -90,11 +120,10 @@ impl<'a> ShopifyHeader<'a> {
     /// A cancelled order whose money went back is `refunded`. An unpaid order awaits its payment even if it was sent.
     fn status(&self) -> Option<String> {
         let payment = self.read("Financial Status")?;
-        let cancelled = self.read("Cancelled at").or_else(|| self.read("Canceled at"));
         let cancelled =
-            cancelled.map(|at| format!(r#"{at} != null && lower({payment}) != "refunded" ? "cancelled" : "#));
+            self.cancelled_at().map(|at| format!(r#"{at} != null && lower({payment}) != "refunded" ? "cancelled" : "#));
         let shipped = self.read("Fulfillment Status").map(|state| {
-            let is_paid = format!(r#"lower({payment}) in ["paid", "partially_refunded"]"#);
+            let is_paid = format!("lower({payment}) in {PAID_WORDS}");
             format!(r#"lower({state}) == "fulfilled" && {is_paid} ? "shipped" : "#)
         });
         Some([cancelled, shipped, Some(payment)].into_iter().flatten().collect())
@@ -124,12 +153,35 @@ impl<'a> ShopifyHeader<'a> {
 }
 
 impl ShopifyOptions {
+    /// Maps those fields that have an origin, and that `given` leaves open.
+    fn new<const N: usize>(
+        fields: [(&str, Option<String>); N],
+        text: Vec<String>,
+        given: &MappingOptions,
+    ) -> ShopifyOptions {
+        // Refunds and payments are right only beside the amount and the status that they belong to.
+        let is_left_to_user = |field: &str| match field {
+            _ if given.maps(field) => true,
+            REFUNDED_FIELD => given.maps("amount"),
+            LATE_PAYMENT_FIELD => given.maps("amount") || given.maps("status"),
+            "items.trivet_returned" => given.maps("quantity"),
+            _ => false,
+        };
+        let map = fields.into_iter().filter(|(field, _)| !is_left_to_user(field));
+        let map = map.filter_map(|(field, origin)| Some(format!("{field}={}", origin.filter(|it| !given.omits(it))?)));
+        ShopifyOptions { map: map.collect(), status: STATUS_WORDS.map(str::to_owned).into(), text }
+    }
+
     /// The options as the arguments of a command.
     pub fn arguments(&self) -> Vec<String> {
         let map = self.map.iter().map(|value| ["--map", value]);
         let status = self.status.iter().map(|value| ["--status", value]);
         let text = self.text.join(",");
-        map.chain(status).chain([["--text", &text]]).flatten().map(str::to_owned).collect()
+        map.chain(status)
+            .chain((!text.is_empty()).then_some(["--text", text.as_str()]))
+            .flatten()
+            .map(str::to_owned)
+            .collect()
     }
 }
 

@@ -5,6 +5,8 @@
 //! order may have the same id or business key, and only a day after the 12th shows that `--time-format` confuses day
 //! and month.
 
+use std::collections::BTreeSet;
+
 use bytes::Bytes;
 use trivet_base::runtime::Clock;
 use trivet_client::orders::checks::ITEMS_MAX;
@@ -27,6 +29,14 @@ const REJECTED: u64 = 0;
 /// A valid order with its first line, or the reason for rejecting an order.
 pub type Candidate = Result<(u64, CheckedImport), String>;
 
+/// What the reading has found besides orders.
+pub struct FileSummary {
+    /// Notes for the user.
+    pub notes: Vec<String>,
+    /// The number of lines that `--where` has skipped, with the items of skipped orders.
+    pub skipped: u64,
+}
+
 /// The orders of a file.
 pub struct OrderSource {
     rows: Rows,
@@ -35,17 +45,23 @@ pub struct OrderSource {
     converter: Converter,
     /// Notes about the mapping.
     notes: Vec<String>,
+    skipped: u64,
+    /// Whether any line was not skipped.
+    has_lines: bool,
+    /// The fields of `--where` that no line has had so far.
+    unseen: BTreeSet<String>,
     clock: Clock,
 }
 
 impl OrderSource {
     /// `items` are the rows of `--items`, and `notes` concern the mapping.
     pub fn new(rows: Rows, items: Option<Rows>, converter: Converter, notes: Vec<String>) -> OrderSource {
-        OrderSource { rows, items, converter, notes, clock: Clock::system() }
+        let unseen = converter.mapping.condition.as_ref().map(|it| it.columns().clone()).unwrap_or_default();
+        OrderSource { rows, items, converter, notes, skipped: 0, has_lines: false, unseen, clock: Clock::system() }
     }
 
-    /// Passes each order to `accept` until that returns false. Returns notes for the user.
-    pub fn read(mut self, mut accept: impl FnMut(Candidate) -> bool) -> Result<Vec<String>, String> {
+    /// Passes each order to `accept` until that returns false.
+    pub fn read(mut self, mut accept: impl FnMut(Candidate) -> bool) -> Result<FileSummary, String> {
         for entry in self.read_whole()?.sorted().map_err(describe_failure)? {
             let SortEntry { line, value, .. } = entry.map_err(describe_failure)?;
             let candidate = match line {
@@ -58,7 +74,8 @@ impl OrderSource {
         }
 
         let of_items = self.items.iter().flat_map(Rows::notes).map(|note| format!("--items: {note}")).collect();
-        Ok([self.notes, self.rows.notes(), of_items, self.converter.into_notes()].concat())
+        let notes = [self.notes, self.rows.notes(), of_items, self.converter.into_notes()].concat();
+        Ok(FileSummary { notes, skipped: self.skipped })
     }
 
     /// Holds all orders and rejections back, by their position. Fails if the file as a whole is ambiguous.
@@ -81,6 +98,7 @@ impl OrderSource {
         };
         self.read_at_once(&mut hold)?;
 
+        self.check_condition()?;
         self.converter.check_time_format()?;
         for (field, keys) in [("order_id", ids), ("business_key", business_keys)] {
             let repeats = keys.repeats()?;
@@ -95,6 +113,47 @@ impl OrderSource {
         Ok(held)
     }
 
+    /// Fails if `--where` seems to be misspelled.
+    fn check_condition(&self) -> Result<(), String> {
+        match self.unseen.first() {
+            Some(name) if self.has_lines || self.skipped > 0 => {
+                Err(format!("--where reads '{name}', which no line of the file has: correct the name"))
+            }
+            _ if self.converter.mapping.condition.is_some() && !self.has_lines => Err(format!(
+                "--where keeps nothing, and skips {}: check its values and their letter case",
+                text::count(self.skipped, "line")
+            )),
+            _ => Ok(()),
+        }
+    }
+
+    /// Applies `--where` to the last row of the orders' file.
+    fn skips(&mut self, row: &Row) -> Result<bool, String> {
+        let Some(condition) = &self.converter.mapping.condition else { return Ok(false) };
+        let is_kept = self.unwrapped(row).and_then(|record| {
+            self.unseen.retain(|name| !record.fields.contains_key(name));
+            condition.keeps(&record)
+        });
+
+        let is_skipped = is_kept == Ok(false);
+        self.has_lines |= !is_skipped;
+        if is_skipped {
+            self.skipped += 1;
+            self.rows.disregard(row.line);
+        }
+        is_kept.map(|_| is_skipped)
+    }
+
+    /// The next row of the orders' file, and whether `--where` skips it.
+    fn next_row(&mut self) -> Option<(Result<Row, String>, bool)> {
+        let row = self.rows.next()?;
+        self.has_lines |= row.is_err();
+        Some(match row.and_then(|row| Ok((self.skips(&row)?, row))) {
+            Ok((is_skipped, row)) => (Ok(row), is_skipped),
+            Err(why) => (Err(why), false),
+        })
+    }
+
     fn read_at_once(&mut self, mut accept: impl FnMut(Candidate) -> Result<(), String>) -> Result<(), String> {
         if self.items.is_some() {
             let lines = self.sort(None)?;
@@ -104,7 +163,11 @@ impl OrderSource {
         let is_csv = self.rows.format() == Format::Csv;
         let mut has_orders = false;
         let mut first_error = None;
-        while let Some(row) = self.rows.next() {
+        while let Some((row, is_skipped)) = self.next_row() {
+            if is_skipped {
+                continue;
+            }
+
             // The first order or item shows what the file consists of.
             let is_item = |row: &Row| {
                 FileRecord::parse(&row.value, Line(row.line)).is_ok_and(|record| self.converter.is_item(&record))
@@ -127,6 +190,7 @@ impl OrderSource {
     fn convert_document(&self, row: Row) -> Candidate {
         if self.converter.mapping.keeps_valid_orders
             && let Ok(valid) = self.check(row.value.clone(), row.line)
+            && !FileRecord::parse(&row.value, Line(row.line)).is_ok_and(|record| self.converter.adds_currency(&record))
         {
             return Ok(valid);
         }
@@ -163,8 +227,15 @@ impl OrderSource {
     /// Reads the rest of the files. An import never changes an order, so a line that was left out would stay missing.
     fn sort(&mut self, mut first: Option<Result<Row, String>>) -> Result<Sorter, String> {
         let mut lines = Sorter::new(SORT_BYTES_MAX);
-        while let Some(row) = first.take().or_else(|| self.rows.next()) {
-            lines.add(self.sort_entry(row, Line)?).map_err(describe_failure)?;
+        while let Some((row, is_skipped)) = first.take().map(|row| (row, false)).or_else(|| self.next_row()) {
+            if !is_skipped {
+                lines.add(self.sort_entry(row, Line)?).map_err(describe_failure)?;
+            } else if self.items.is_some()
+                && let Ok(entry) = self.sort_entry(row, Line)
+            {
+                // An entry without a value marks a skipped order, so that its items are skipped too.
+                lines.add(SortEntry { value: Default::default(), ..entry }).map_err(describe_failure)?;
+            }
         }
         while let Some(row) = self.items.as_mut().and_then(Rows::next) {
             let row = row.map_err(|why| format!("--items: {why}"));
@@ -183,7 +254,7 @@ impl OrderSource {
     }
 
     fn read_sorted(
-        &self,
+        &mut self,
         lines: Sorter,
         place: ItemPlace,
         mut accept: impl FnMut(Candidate) -> Result<(), String>,
@@ -196,14 +267,25 @@ impl OrderSource {
             let mut bytes = 0;
             // The order's own line is no item.
             let others = usize::from(place == ItemPlace::OtherFile);
+            let mut has_skipped_line = false;
             while let Some(entry) = next.take_if(|entry| entry.key == id) {
+                next = sorted.next().transpose()?;
+                if entry.value.is_empty() {
+                    has_skipped_line = true;
+                    continue;
+                }
+
                 count += 1;
                 bytes += entry.value.len();
                 // Count all lines for the error, but keep only those that a valid order can have.
                 if count <= ITEMS_MAX + others && bytes <= ORDER_BYTES_MAX {
                     kept.push(entry);
                 }
-                next = sorted.next().transpose()?;
+            }
+
+            if has_skipped_line && kept.iter().all(|entry| Line(entry.line).is_of_items()) {
+                self.skipped += count as u64;
+                continue;
             }
 
             let count = count - others;

@@ -1,6 +1,8 @@
 //! Tests the way from a file and a command line to the documents of orders, without a cluster.
 
 mod exports;
+mod reports;
+mod shopify;
 
 use std::collections::BTreeMap;
 
@@ -20,6 +22,11 @@ struct Command {
 
 /// Each order's document or rejection, or the error for the whole file. In `options`, `~` means a blank.
 fn read(text: &str, options: &str) -> Result<Vec<Result<String, String>>, String> {
+    read_and_count(text, options).map(|(found, _)| found)
+}
+
+/// Like `read`, with the number of skipped lines.
+fn read_and_count(text: &str, options: &str) -> Result<(Vec<Result<String, String>>, u64), String> {
     let file = tempfile::NamedTempFile::new().expect("a file");
     std::fs::write(&file, text).expect("written");
     let words = options.split_whitespace().map(|word| word.replace('~', " "));
@@ -28,12 +35,12 @@ fn read(text: &str, options: &str) -> Result<Vec<Result<String, String>>, String
     let source = command.map_err(|error| error.to_string())?.import.open().map_err(|stop| stop.message)?.source;
 
     let mut found = Vec::new();
-    let notes = source.read(|candidate| {
+    let summary = source.read(|candidate| {
         found.push(candidate.map(|(_, order)| String::from_utf8_lossy(order.document()).into_owned()));
         true
     });
-    assert!(notes.is_ok() || found.iter().all(Result::is_err), "a refused file has given orders: {found:?}");
-    notes.map(|_| found)
+    assert!(summary.is_ok() || found.iter().all(Result::is_err), "a refused file has given orders: {found:?}");
+    summary.map(|summary| (found, summary.skipped))
 }
 
 /// Checks that the file gives one document or one error, which contains `expected`.

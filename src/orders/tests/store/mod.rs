@@ -5,13 +5,15 @@
 //! | `node` | answers the requests of the shop's client, and injects the faults |
 //! | `services` | the administrative methods that a shop calls |
 //! | `catalog` | the tables and views, as a real `Directory` |
-//! | `rows`, `scans` | evaluate writes and scans as shards do, and compute the views anew for each state |
+//! | `rows`, `scans` | evaluate writes and scans as shards do |
+//! | `views` | derives the rows of a view |
 
 mod catalog;
 mod node;
 mod rows;
 mod scans;
 mod services;
+mod views;
 
 use std::sync::Arc;
 
@@ -24,7 +26,7 @@ use trivet_wire::orders::{Order, SetUp, Status, Step};
 
 pub(super) use self::node::{Fault, ReceivedCall};
 use self::node::{MemoryNode, Moment, State};
-use self::rows::Rows;
+pub(super) use self::rows::Rows;
 use crate::Shop;
 use crate::changes::state;
 
@@ -93,6 +95,25 @@ impl Store {
             state.rows.now_ms += ms;
             self.clock.set_wall_ms(state.rows.now_ms);
         });
+    }
+
+    /// Sets the wall time of the shop behind that of the tables, until time passes again.
+    pub(super) fn lag_ms(&self, ms: u64) {
+        self.state(|state| self.clock.set_wall_ms(state.rows.now_ms - ms));
+    }
+
+    pub(super) fn backup(&self) -> Rows {
+        self.state(|state| state.rows.clone())
+    }
+
+    /// Brings back the rows of a backup, and repeats no erasure.
+    pub(super) fn restore(&self, backup: &Rows) {
+        self.state(|state| state.rows.restore(backup));
+    }
+
+    /// The table, the key and the value of each row.
+    pub(super) fn contents(&self) -> Vec<(String, Bytes, Bytes)> {
+        self.state(|state| state.rows.contents())
     }
 
     /// Makes the n-th write from now on fail. The next write is number 0. Changes of the catalog count too.
@@ -198,7 +219,7 @@ impl Direct<'_> {
     /// Changes the status of a live order as the earliest releases do: without a named step or other rows. Returns whether
     /// the status allows that.
     pub(super) fn move_only_status(&mut self, id: &str, to: Status) -> bool {
-        let allows = |order: &Order| state::check(order.status, order.refund_origin(), to).is_ok();
+        let allows = |order: &Order| state::allowed(order.status, order.refund_origin()).any(|next| next == to);
         let Some(mut order) = self.order(id).filter(allows) else { return false };
 
         let at_ms = self.rows().now_ms;

@@ -16,8 +16,9 @@ use trivet_base::types::{
 use trivet_client::{OwnCall, OwnNode};
 
 use super::catalog::Catalog;
-use super::rows::{Rows, Table};
+use super::rows::Rows;
 use super::scans;
+use super::views::DerivedView;
 use crate::ShopNode;
 
 /// How a write fails.
@@ -74,8 +75,7 @@ pub struct State {
     /// If set, reads of keys that are not linearizable see these rows.
     pub outdated: Option<Rows>,
     snapshots: BTreeMap<Timestamp, Rows>,
-    /// The rows of each view, with the versions of the rows and of the catalog that they were computed for.
-    views: BTreeMap<String, ((Timestamp, Timestamp), Table)>,
+    views: BTreeMap<String, DerivedView>,
     pub examined_max: usize,
     pub seen: Vec<ReceivedCall>,
     /// Number of writes received, including failed ones.
@@ -172,7 +172,7 @@ impl State {
             (_, Some(outdated)) => outdated,
         };
 
-        let derived = |key: &[u8]| self.views.get(table)?.1.get(key).cloned();
+        let derived = |key: &[u8]| self.views.get(table)?.visible.get(key).cloned();
         let values = read.keys.iter().map(|key| self.answer(rows.get(table, key).or_else(|| derived(key))));
         Ok(Response::Values(values.collect()))
     }
@@ -180,19 +180,26 @@ impl State {
     fn scan(&mut self, table: &str, scan: &ScanRequest) -> Result<Page> {
         self.derive(table)?;
         let rows = if let ReadLevel::AsOf(version) = scan.level { &self.snapshots[&version] } else { &self.rows };
-        let derived = self.views.get(table).into_iter().flat_map(|(_, rows)| rows);
-        scans::page(&*self.catalog.table(table)?, rows.all(table).chain(derived), scan, self.examined_max)
+        let view = self.views.get(table);
+        let derived = view.into_iter().flat_map(|view| &view.visible);
+        scans::page(
+            &*self.catalog.table(table)?,
+            view.map(|view| &view.format),
+            rows.all(table).chain(derived),
+            scan,
+            self.examined_max,
+        )
     }
 
     /// If this table is a view, brings its rows up to date.
     fn derive(&mut self, name: &str) -> Result<()> {
         let table = self.catalog.table(name)?;
-        let versions = (self.rows.version, self.catalog.directory.revision());
-        if let Some(view) = &table.descriptor.view
-            && self.views.get(name).is_none_or(|(computed_for, _)| *computed_for != versions)
-        {
-            self.views.insert(name.to_owned(), (versions, self.rows.derived(view, &self.catalog.directory)));
+        let Some(descriptor) = &table.descriptor.view else { return Ok(()) };
+        if self.views.get(name).is_none_or(|view| view.descriptor != *descriptor) {
+            self.views.insert(name.to_owned(), DerivedView::new(descriptor));
         }
+
+        self.views.get_mut(name).expect("inserted").catch_up(&self.rows, &self.catalog.directory);
         Ok(())
     }
 

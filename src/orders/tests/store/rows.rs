@@ -3,9 +3,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use trivet_base::catalog::Directory;
-use trivet_base::types::{Action, Observed, Outcome, Test, Timestamp, Transaction, Versioned, ViewDescriptor};
-use trivet_projection::{Definition, Recompute, hides};
+use trivet_base::types::{Action, ERASURES_TABLE, Observed, Outcome, Test, Timestamp, Transaction, Versioned};
 
 pub type Table = BTreeMap<Bytes, Versioned>;
 
@@ -46,6 +44,26 @@ impl Rows {
 
     pub fn delete(&mut self, table: &str, key: &[u8]) {
         self.tables.entry(table.to_owned()).or_default().remove(key);
+    }
+
+    /// Writes the rows of a backup anew, in place of all but the record of erasures.
+    pub fn restore(&mut self, backup: &Rows) {
+        self.advance();
+        self.tables.retain(|name, _| name == ERASURES_TABLE);
+        for (name, table) in backup.tables.iter().filter(|(name, _)| *name != ERASURES_TABLE) {
+            let mut table = table.clone();
+            table.values_mut().for_each(|row| row.timestamp = self.version);
+            self.tables.insert(name.clone(), table);
+        }
+    }
+
+    /// The table, the key and the value of each row.
+    pub fn contents(&self) -> Vec<(String, Bytes, Bytes)> {
+        let mut contents = Vec::new();
+        for name in self.tables.keys() {
+            contents.extend(self.all(name).map(|(key, row)| (name.clone(), key.clone(), row.value.clone())));
+        }
+        contents
     }
 
     /// Applies all operations or none.
@@ -93,20 +111,6 @@ impl Rows {
             }
         }
         None
-    }
-
-    /// The visible rows that a view derives from its sources.
-    pub fn derived(&self, view: &ViewDescriptor, directory: &Directory) -> Table {
-        let definition = Definition::parse(&view.definition).expect("a definition");
-        let mut computed = Recompute::compile(&definition, view.edition).expect("a view of one step");
-        for (number, source) in view.sources.iter().enumerate() {
-            for (key, row) in self.all(&directory.descriptor(*source).expect("a source").name) {
-                computed.add(number, key, &row.value).expect("applied");
-            }
-        }
-
-        let visible = computed.rows().expect("applied").into_iter().filter(|(key, _)| !hides(key));
-        visible.map(|(key, value)| (key, Versioned { timestamp: self.version, value, expires_ms: None })).collect()
     }
 }
 

@@ -5,17 +5,18 @@ use trivet_base::catalog::TableEntry;
 use trivet_base::document::{Evidence, RowFilter};
 use trivet_base::keyspace::ScanCursor;
 use trivet_base::types::{Limits, Page, Result, Row, ScanBounds, ScanRequest, Versioned};
-use trivet_projection::{Definition, KeyFormat, sort_text};
+use trivet_projection::{KeyFormat, sort_text};
 
 /// Returns one page, which examines at most `examined_max` of these rows.
 pub fn page<'a>(
     table: &TableEntry,
+    format: Option<&KeyFormat>,
     rows: impl Iterator<Item = (&'a Bytes, &'a Versioned)>,
     scan: &ScanRequest,
     examined_max: usize,
 ) -> Result<Page> {
     let layout = &table.layout;
-    let bounds = keys_of(table, &scan.bounds)?;
+    let bounds = keys_of(table, format, &scan.bounds)?;
     let plan = layout.scan_range(&bounds)?;
     let resumed = scan.cursor.as_ref().map(|cursor| ScanCursor::decode(cursor, layout, &bounds, scan.reverse));
     let resumed = resumed.transpose()?;
@@ -56,10 +57,9 @@ pub fn page<'a>(
 }
 
 /// The bounds without their filter, and with the range of keys in place of a lookup.
-fn keys_of(table: &TableEntry, bounds: &ScanBounds) -> Result<ScanBounds> {
+fn keys_of(table: &TableEntry, format: Option<&KeyFormat>, bounds: &ScanBounds) -> Result<ScanBounds> {
     let ScanBounds::Lookup(lookup) = bounds.unfiltered() else { return Ok(bounds.unfiltered().clone()) };
-    let view = table.descriptor.view.as_ref().expect("only views have lookups");
-    let format = KeyFormat::of(&Definition::parse(&view.definition)?).in_edition(view.edition);
+    let format = format.expect("only views have lookups");
     let (start, end) = format.range(&table.descriptor.name, lookup)?;
     Ok(ScanBounds::Range(Some(start), Some(end)))
 }

@@ -261,14 +261,17 @@ pub(super) fn checkout(scope: &RightsScope<'_>, request: orders::CheckoutRequest
 }
 
 pub(super) fn set_up_orders(scope: &RightsScope<'_>, request: orders::SetUpRequest) -> Checked {
-    let options = SetUp::from(request);
+    let options = SetUp::from(request.clone());
     let mut missing = set_up_names(&options, scope.directory.level().level);
     missing.iter().filter(|name| !trivet_orders::is_view(name)).try_for_each(|name| scope.sees(name).map(drop))?;
     missing.retain(|name| !scope.directory.name_is_taken(name));
-    if options.dry_run || missing.is_empty() {
+    if options.dry_run || (missing.is_empty() && options.keep.is_none()) {
         return Ok(None);
     }
 
+    if options.keep.is_some() {
+        scope.caller.require(Need::Table(Right::Schema, ORDERS, Keys::ALL))?;
+    }
     set_up_needs(&missing).into_iter().try_for_each(|need| scope.caller.require(need))?;
     Ok(Some(format!("{request:?}")))
 }
@@ -282,12 +285,18 @@ pub(super) fn get_order(scope: &RightsScope<'_>, request: orders::GetOrderReques
 
 /// The views that these calls read show nothing that the table lacks.
 pub(super) fn select_orders(scope: &RightsScope<'_>, selection: Option<orders::OrderSelection>) -> Checked {
-    let with_archived = selection.is_some_and(|selection| selection.with_archived);
+    let with_archived =
+        selection.is_some_and(|it| it.with_archived || (it.changed_since_ms.is_some() && !it.live_only));
     scope.reads(if with_archived { &[ORDERS, ORDERS_ARCHIVE] } else { &[ORDERS] })
 }
 
 /// The audit log records who has erased a user, but not which one.
 pub(super) fn erase_user(scope: &RightsScope<'_>, request: orders::EraseUserRequest) -> Checked {
+    // Each restore and each rollback of the orders ends with this, and has this right.
+    if request.again {
+        scope.caller.require(Need::Table(Right::Schema, ORDERS, Keys::ALL))?;
+        return Ok((!request.dry_run).then(|| ORDERS.to_owned()));
+    }
     erasure_needs(request.dry_run).into_iter().try_for_each(|need| scope.caller.require(need))?;
     Ok((!request.dry_run).then(|| ORDERS.to_owned()))
 }

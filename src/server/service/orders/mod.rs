@@ -17,9 +17,9 @@ mod routes;
 
 use tonic::{Request, Response, Status};
 use trivet_base::types::{Error, Level, Result};
-use trivet_wire::orders::refusal_of_checkout;
+use trivet_wire::orders::{refusal_of_checkout, status_of_refusal};
 use trivet_wire::proto::orders::v1::{self, orders_server};
-use trivet_wire::to_status;
+use trivet_wire::{error_of_status, to_status};
 
 pub use self::background::run_in_background;
 use self::methods::OrderMethod;
@@ -46,14 +46,19 @@ impl Orders {
         self.0.call(Q::METHOD, effect, metadata, extensions, work).await
     }
 
-    /// Like [`Orders::unary`], for a method that another node may have forwarded.
+    /// Like [`Orders::unary`], for a change of an order. Another node may have forwarded it.
     async fn change<Q: OrderMethod>(&self, mut request: Request<Q>) -> Result<Response<Q::Reply>, Status> {
         if let Some(forwarded) =
             ForwardedCall::read(request.metadata(), request.extensions()).map_err(|error| to_status(&error))?
         {
             request.extensions_mut().insert(forwarded);
         }
-        self.unary(request).await
+
+        // The HTTP port puts the order of a refusal into its body.
+        let is_over_grpc = !is_over_http(&request);
+        self.unary(request).await.map_err(|status| {
+            is_over_grpc.then(|| status_of_refusal(error_of_status(&status, true))).flatten().unwrap_or(status)
+        })
     }
 
     fn has_level(&self, level: Level) -> bool {

@@ -25,18 +25,14 @@ impl Parts<'_> {
     }
 
     pub(super) async fn erase(&self, shop: &Shop, mut params: EraseParams) -> Result<Answer<Erased>> {
-        let mut order_ids = Vec::new();
-        let mut open = 0;
+        let mut all = Erased::default();
         loop {
-            let mut answer = shop.erase(&params).await?;
-            order_ids.append(&mut answer.body.order_ids);
-            open += answer.body.open;
+            let Answer { header, body: part } = shop.erase(&params).await?;
+            all.add(part);
 
-            params.page_token.clone_from(&answer.body.page_token);
+            params.page_token.clone_from(&all.page_token);
             if params.page_token.is_none() || !self.has_time() {
-                answer.body.order_ids = order_ids;
-                answer.body.open = open;
-                return Ok(answer);
+                return Ok(Answer { header, body: all });
             }
         }
     }

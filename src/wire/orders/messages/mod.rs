@@ -4,10 +4,12 @@
 mod order;
 mod received_requests;
 mod received_responses;
+mod refusals;
 mod sent_requests;
 mod sent_responses;
 #[cfg(test)]
 mod tests;
 
 pub use order::status_number;
+pub use refusals::{refusal_by_order, status_of_refusal};
 pub use sent_responses::refusal_of_checkout;

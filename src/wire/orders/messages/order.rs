@@ -4,7 +4,7 @@ use trivet_base::types::{Error, Result};
 
 use crate::orders::checks::ITEMS_MAX;
 use crate::orders::own_fields::CHANGES_FIELD;
-use crate::orders::{Amount, Change, Item, Order, OwnFields, Status, Step, StepRule, Steps};
+use crate::orders::{Amount, Change, Item, Order, OwnFields, Refund, ReturnedItem, Status, Step, StepRule, Steps};
 use crate::proto::orders::v1::{self, OrderStatus};
 
 pub(super) fn own_fields(object: &str) -> Result<OwnFields> {
@@ -83,7 +83,29 @@ impl From<Change> for v1::OrderChange {
             user_id: change.user_id.unwrap_or_default(),
             former_user_id: change.former_user_id.unwrap_or_default(),
             jobs: change.jobs,
+            returns: change.returns.into_iter().map(Into::into).collect(),
+            rejects_refund: change.rejects_refund,
+            late_payment: amount_text(change.late_payment),
         }
+    }
+}
+
+impl From<ReturnedItem> for v1::ReturnedItem {
+    fn from(ReturnedItem { product_id, quantity }: ReturnedItem) -> v1::ReturnedItem {
+        v1::ReturnedItem { product_id, quantity }
+    }
+}
+
+impl From<v1::ReturnedItem> for ReturnedItem {
+    fn from(v1::ReturnedItem { product_id, quantity }: v1::ReturnedItem) -> ReturnedItem {
+        ReturnedItem { product_id, quantity }
+    }
+}
+
+impl From<Refund> for v1::Refund {
+    fn from(Refund { at_ms, who, note, request_id, amount, returns }: Refund) -> v1::Refund {
+        let returns = returns.into_iter().map(Into::into).collect();
+        v1::Refund { at_ms, who, note, request_id, amount: amount.to_string(), returns }
     }
 }
 
@@ -96,9 +118,13 @@ impl From<Order> for v1::Order {
         let revision = order.revision();
         let currency = order.currency();
         let erased = order.is_erased();
+        let money = order.money();
+        let refunds = order.refunds();
+        let returned = order.returned();
         order.fields.remove(CHANGES_FIELD);
 
-        let items = item_messages(order.items, &order.fields);
+        let mut items = item_messages(order.items, &order.fields);
+        items.iter_mut().zip(returned).for_each(|(item, pieces)| item.returned = pieces);
         v1::Order {
             order_id: order.order_id,
             business_key: order.business_key,
@@ -117,6 +143,12 @@ impl From<Order> for v1::Order {
             revision,
             currency: currency.unwrap_or_default(),
             erased,
+            ordered: money.ordered.to_string(),
+            received: money.received.to_string(),
+            total_refunded: money.total_refunded.to_string(),
+            kept: money.kept.to_string(),
+            refunds: refunds.into_iter().map(Into::into).collect(),
+            changed_ms: order.fields.unstored.changed_ms,
         }
     }
 }
@@ -128,6 +160,7 @@ pub(super) fn item_messages(items: Vec<Item>, fields: &OwnFields) -> Vec<v1::Ite
         price: amount_text(item.price),
         fields: fields_text(fields.of_item(index)),
         no_stock: !fields.has_stock(index),
+        returned: 0,
     };
     items.into_iter().enumerate().map(message).collect()
 }
@@ -180,6 +213,9 @@ impl TryFrom<v1::OrderChange> for Change {
             user_id: given(change.user_id),
             former_user_id: given(change.former_user_id),
             jobs: change.jobs,
+            returns: change.returns.into_iter().map(Into::into).collect(),
+            rejects_refund: change.rejects_refund,
+            late_payment: given(change.late_payment).as_deref().map(Amount::parse).transpose()?,
             request_owner: None,
         })
     }
@@ -188,7 +224,7 @@ impl TryFrom<v1::OrderChange> for Change {
 impl TryFrom<v1::Order> for Order {
     type Error = Error;
 
-    /// The credit, the refunds, the step and the currency are among the fields too.
+    /// All else follows from the fields and the changes.
     fn try_from(message: v1::Order) -> Result<Order> {
         let mut fields = all_own_fields(&message.fields, &message.items)?;
         let changes: Vec<Change> = message.changes.into_iter().map(Change::try_from).collect::<Result<_>>()?;
@@ -208,7 +244,10 @@ impl TryFrom<v1::Order> for Order {
             trace: message.trace.into_iter().map(Step::try_from).collect::<Result<_>>()?,
             fields,
         };
-        order.fields.omitted.0 = message.revision.saturating_sub(order.revision()) as usize;
+        order.fields.unstored.omitted_records = message.revision.saturating_sub(order.revision()) as usize;
+        order.fields.unstored.is_listed =
+            message.refunds.is_empty() && order.trace.is_empty() && message.changed_ms == 0;
+        order.fields.unstored.changed_ms = message.changed_ms;
         Ok(order)
     }
 }

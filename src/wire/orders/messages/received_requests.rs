@@ -100,6 +100,8 @@ impl TryFrom<v1::UpdateOrderRequest> for Update {
             if_revision: request.if_revision,
             user_id: request.user_id,
             jobs: request.jobs.into_iter().map(update_job).collect(),
+            returns: request.returns.into_iter().map(Into::into).collect(),
+            rejects_refund: request.reject_refund,
         })
     }
 }
@@ -111,8 +113,8 @@ fn update_job(job: v1::UpdateJob) -> UpdateJob {
 
 impl From<v1::SetUpRequest> for SetUp {
     fn from(request: v1::SetUpRequest) -> SetUp {
-        let v1::SetUpRequest { shards, checkout, archived_stats, index, dry_run, products } = request;
-        SetUp { shards, dry_run, checkout, archived_stats, index, products }
+        let v1::SetUpRequest { shards, checkout, archived_stats, index, dry_run, products, keep } = request;
+        SetUp { shards, dry_run, checkout, archived_stats, index, products, keep: keep.map(|keep| keep.paths) }
     }
 }
 
@@ -207,7 +209,8 @@ impl TryFrom<v1::EraseUserRequest> for EraseParams {
     type Error = Error;
 
     fn try_from(request: v1::EraseUserRequest) -> Result<EraseParams> {
-        Ok(EraseParams { user_id: request.user_id, dry_run: request.dry_run, page_token: token(request.page_token) })
+        let v1::EraseUserRequest { user_id, dry_run, page_token, again } = request;
+        Ok(EraseParams { user_id, dry_run, page_token: token(page_token), again })
     }
 }
 
@@ -237,10 +240,18 @@ fn archive_choice(with_archived: bool, live_only: bool) -> Result<Option<bool>> 
 }
 
 fn selection(message: Option<v1::OrderSelection>) -> Result<Selection> {
-    let v1::OrderSelection { statuses: numbers, since_ms, until_ms, user_id, with_archived, live_only, step, filter } =
-        message.unwrap_or_default();
-    archive_choice(with_archived, live_only)?;
+    let message = message.unwrap_or_default();
+    archive_choice(message.with_archived, message.live_only)?;
 
-    let filter = filter.into_iter().map(field_test).collect::<Result<_>>()?;
-    Ok(Selection { statuses: statuses(numbers)?, since_ms, until_ms, user_id, with_archived, live_only, step, filter })
+    Ok(Selection {
+        statuses: statuses(message.statuses)?,
+        since_ms: message.since_ms,
+        until_ms: message.until_ms,
+        user_id: message.user_id,
+        with_archived: message.with_archived,
+        live_only: message.live_only,
+        step: message.step,
+        filter: message.filter.into_iter().map(field_test).collect::<Result<_>>()?,
+        changed_since_ms: message.changed_since_ms,
+    })
 }

@@ -143,6 +143,7 @@ impl TryFrom<v1::EraseUserResponse> for Answer<Erased> {
             order_ids: response.order_ids,
             open: response.open,
             new_user_id: given(response.new_user_id),
+            removed_fields: response.removed_fields.into_iter().collect(),
             page_token: response.page_token,
         };
         Ok(Answer { header: decode_header(response.header)?, body })
@@ -161,16 +162,18 @@ impl TryFrom<v1::UserStatsResponse> for Answer<Totals> {
             last_ms: response.last_ms,
             version: response.version.map(Timestamp),
         };
-        let totals = |v1::CurrencyTotals { currency, orders, spent, credited, net }| CurrencyTotals {
-            currency: given(currency),
-            orders,
-            spent,
-            credited,
-            net,
+        let totals = |v1::CurrencyTotals { currency, orders, spent, credited, net, total_refunded, ordered }| {
+            CurrencyTotals { currency: given(currency), orders, spent, credited, net, total_refunded, ordered }
         };
         let currencies = response.currencies.into_iter().map(totals).collect();
 
-        let body = Totals { stats, credited: response.credited, currency: given(response.currency), currencies };
+        let body = Totals {
+            stats,
+            credited: response.credited,
+            currency: given(response.currency),
+            currencies,
+            total_refunded: given(response.total_refunded),
+        };
         Ok(Answer { header: decode_header(response.header)?, body })
     }
 }

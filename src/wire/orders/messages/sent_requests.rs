@@ -14,8 +14,10 @@ fn millis(duration: Duration) -> u64 {
 }
 
 impl From<&SetUp> for v1::SetUpRequest {
-    fn from(&SetUp { shards, dry_run, checkout, archived_stats, index, products }: &SetUp) -> v1::SetUpRequest {
-        v1::SetUpRequest { shards, checkout, archived_stats, index, dry_run, products }
+    fn from(options: &SetUp) -> v1::SetUpRequest {
+        let SetUp { shards, dry_run, checkout, archived_stats, index, products, keep } = options.clone();
+        let keep = keep.map(|paths| v1::KeptFields { paths });
+        v1::SetUpRequest { shards, checkout, archived_stats, index, dry_run, products, keep }
     }
 }
 
@@ -69,8 +71,9 @@ impl From<&TransitionParams> for v1::TransitionRequest {
 
 impl From<&Update> for v1::UpdateOrderRequest {
     fn from(update: &Update) -> v1::UpdateOrderRequest {
-        let Update { order_id, request_id, who, note, if_version, to, refund, fields, if_revision, user_id, jobs } =
-            update.clone();
+        let Update {
+            order_id, request_id, who, note, if_version, to, refund, fields, if_revision, user_id, jobs, ..
+        } = update.clone();
         let job = |UpdateJob { queue, name, body, delay }| v1::UpdateJob {
             queue,
             body,
@@ -89,6 +92,8 @@ impl From<&Update> for v1::UpdateOrderRequest {
             if_revision,
             user_id,
             jobs: jobs.into_iter().map(job).collect(),
+            returns: update.returns.iter().cloned().map(Into::into).collect(),
+            reject_refund: update.rejects_refund,
         }
     }
 }
@@ -129,6 +134,7 @@ impl From<&Selection> for v1::OrderSelection {
             live_only: selection.live_only,
             step: selection.step.clone(),
             filter: selection.filter.iter().map(encode_field_test).collect(),
+            changed_since_ms: selection.changed_since_ms,
         }
     }
 }
@@ -159,6 +165,11 @@ impl From<&ArchiveParams> for v1::ArchiveRequest {
 impl From<&EraseParams> for v1::EraseUserRequest {
     fn from(params: &EraseParams) -> v1::EraseUserRequest {
         let page_token = params.page_token.clone().unwrap_or_default();
-        v1::EraseUserRequest { user_id: params.user_id.clone(), dry_run: params.dry_run, page_token }
+        v1::EraseUserRequest {
+            user_id: params.user_id.clone(),
+            dry_run: params.dry_run,
+            page_token,
+            again: params.again,
+        }
     }
 }

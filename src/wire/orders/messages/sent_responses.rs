@@ -115,7 +115,7 @@ impl From<Answer<Product>> for v1::GetProductResponse {
     }
 }
 
-fn stored_order(Found { order, version, archived }: Found) -> v1::StoredOrder {
+pub(super) fn stored_order(Found { order, version, archived }: Found) -> v1::StoredOrder {
     v1::StoredOrder { order: Some(order.into()), version: version.0, archived }
 }
 
@@ -159,6 +159,7 @@ impl From<Answer<Erased>> for v1::EraseUserResponse {
             order_ids: body.order_ids,
             open: body.open,
             new_user_id: body.new_user_id.unwrap_or_default(),
+            removed_fields: body.removed_fields.into_iter().collect(),
             page_token: body.page_token,
         }
     }
@@ -173,6 +174,7 @@ impl From<Answer<Steps>> for v1::StepsResponse {
 impl From<Answer<Totals>> for v1::UserStatsResponse {
     fn from(Answer { header, body }: Answer<Totals>) -> v1::UserStatsResponse {
         let net = body.net();
+        let ordered = body.ordered().unwrap_or_default();
         let UserStats { user_id, orders, spent, first_ms, last_ms, version } = body.stats;
         v1::UserStatsResponse {
             header: Some(encode_header(header)),
@@ -186,13 +188,15 @@ impl From<Answer<Totals>> for v1::UserStatsResponse {
             net,
             currency: body.currency.unwrap_or_default(),
             currencies: body.currencies.into_iter().map(currency_totals).collect(),
+            total_refunded: body.total_refunded.unwrap_or_default(),
+            ordered,
         }
     }
 }
 
 fn currency_totals(totals: CurrencyTotals) -> v1::CurrencyTotals {
-    let CurrencyTotals { currency, orders, spent, credited, net } = totals;
-    v1::CurrencyTotals { currency: currency.unwrap_or_default(), orders, spent, credited, net }
+    let CurrencyTotals { currency, orders, spent, credited, net, total_refunded, ordered } = totals;
+    v1::CurrencyTotals { currency: currency.unwrap_or_default(), orders, spent, credited, net, total_refunded, ordered }
 }
 
 impl From<ImportOutcome> for v1::ImportResult {

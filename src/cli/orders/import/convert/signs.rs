@@ -1,8 +1,10 @@
 //! Adds up the items of an order, and decides by their signs whether it is a credit note.
 
+use std::collections::BTreeMap;
+
 use trivet_client::orders::Status;
 
-use super::MappedRecords;
+use super::{Converter, MappedRecords};
 use crate::orders::import::numbers::ExactDecimal;
 use crate::orders::import::record::Value;
 
@@ -17,6 +19,38 @@ pub(super) struct SignedItem<'a> {
 impl SignedItem<'_> {
     pub fn is_cancelled(&self) -> bool {
         self.quantity.0 == 0
+    }
+
+    /// The sign of the money of a line that adds pieces to its order; 0 for any other line.
+    fn sign_of_sale(&self) -> i64 {
+        let money = self.total.or(self.price.map(|(price, _)| price));
+        money.filter(|_| self.quantity.0 > 0).map_or(0, |money| money.sign())
+    }
+}
+
+impl Converter {
+    /// Fails if a line gives money back for a product that another line sells. Its pieces would count as sold twice.
+    pub(super) fn check_no_refund_line(&self, items: &[SignedItem<'_>]) -> Result<(), String> {
+        let product =
+            |item: &SignedItem<'_>| Ok::<_, String>(self.required(item.part, "product_id", |id| self.id(id))?.0);
+        let mut negative = BTreeMap::new();
+        for item in items.iter().filter(|item| item.sign_of_sale() < 0) {
+            negative.insert(product(item)?, item.quantity.1);
+        }
+        if negative.is_empty() {
+            return Ok(());
+        }
+
+        for sale in items.iter().filter(|item| item.sign_of_sale() > 0) {
+            if let Some(refund) = negative.get(&product(sale)?) {
+                return Err(refund.error(&format!(
+                    "has negative money for the product that line {} sells: give a refund an order id of its own, and a \
+                     discount a product id of its own",
+                    sale.quantity.1.line
+                )));
+            }
+        }
+        Ok(())
     }
 }
 

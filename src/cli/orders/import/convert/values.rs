@@ -79,8 +79,8 @@ impl Converter {
         Ok(id)
     }
 
-    /// Reads the sum of the partial refunds.
-    pub(super) fn refund(&self, value: Value<'_>) -> Result<Amount, String> {
+    /// Reads the sum of the partial refunds, or the payment of a cancelled order.
+    pub(super) fn stored_amount(&self, value: Value<'_>) -> Result<Amount, String> {
         self.money(value)?.amount(self.mapping.rounding).map_err(|why| value.error(&why))
     }
 

@@ -14,25 +14,25 @@ Lineitem sku,Billing Zip,Shipping City,Cancelled at,Refunded Amount,Vendor,Phone
 
 /// The documents of a file, which must all be valid.
 #[track_caller]
-fn documents(text: &str, options: &str) -> Vec<Value> {
+pub(super) fn documents(text: &str, options: &str) -> Vec<Value> {
     let found = read(text, options).expect("a readable file").into_iter();
     found.map(|order| order.expect("a valid order").parse().expect("JSON")).collect()
 }
 
 /// Like `read`, with a second file.
-fn read_with_items(orders: &str, items: &str, options: &str) -> Vec<Result<String, String>> {
+pub(super) fn read_with_items(orders: &str, items: &str, options: &str) -> Vec<Result<String, String>> {
     let file = tempfile::NamedTempFile::new().expect("a file");
     std::fs::write(&file, items).expect("written");
     read(orders, &format!("--items {} {options}", file.path().display())).unwrap_or_else(|error| vec![Err(error)])
 }
 
 /// The arguments that the command adds for a file, and its notes.
-fn mapping_and_notes(text: &str, options: &[&str]) -> (Option<Vec<String>>, String) {
+pub(super) fn mapping_and_notes(text: &str, options: &[&str]) -> (Option<Vec<String>>, String) {
     let file = tempfile::NamedTempFile::new().expect("a file");
     std::fs::write(&file, text).expect("written");
     let command = Command::parse_from([&["import", file.path().to_str().expect("UTF-8")], options].concat());
     let opened = command.import.open().map_err(|stop| stop.message).expect("a readable file");
-    (opened.recognized, opened.source.read(|_| true).expect("read").join("\n"))
+    (opened.recognized, opened.source.read(|_| true).expect("read").notes.join("\n"))
 }
 
 /// A file with one order of one piece for each price.
@@ -91,7 +91,7 @@ fn imported_orders_with_different_currency_signs_are_never_added() {
 }
 
 #[test]
-fn only_the_reserved_field_gives_an_imported_order_a_currency() {
+fn a_column_with_another_name_gives_a_currency_only_through_the_reserved_field() {
     let file = format!("{HEADER},Money\n1,u,paid,1700000000,p,1,5,usd\n");
     gives(&file, "--map currency=Money", r#"000,"currency":"usd"}"#);
     assert!(mapping_and_notes(&file, &["--map", "currency=Money"]).1.contains("--map 'trivet_currency=Money'"));
@@ -100,6 +100,55 @@ fn only_the_reserved_field_gives_an_imported_order_a_currency() {
     gives(&file, options, r#"000,"trivet_currency":"USD"}"#);
     gives(&file.replace("usd", "dollar"), options, "line 2: trivet_currency (Money): 'dollar' is not the code");
     gives(&file.replace(",5,", ",5 €,"), options, "line 2: price: '5 €' is not in USD");
+}
+
+#[test]
+fn a_column_named_currency_gives_each_imported_order_its_currency() {
+    let file = format!("{HEADER},currency\n1,u,paid,1700000000,p,1,1500,JPY\n2,u,paid,1700000000,p,1,10,eur\n");
+    let currencies = |file: &str, options: &str| -> Vec<Value> {
+        documents(file, options).iter().map(|order| order["trivet_currency"].clone()).collect()
+    };
+    for name in ["currency", "Currency", "CURRENCY"] {
+        let file = file.replace("currency", name);
+        for options in ["", "--map *=*", "--default trivet_currency=USD"] {
+            assert_eq!(currencies(&file, options), ["JPY", "EUR"], "{name} {options}");
+        }
+        assert!(!mapping_and_notes(&file, &[]).1.contains("own field"));
+    }
+    assert_eq!(documents(&file, "")[0]["items"][0]["currency"], "JPY");
+
+    for options in ["--omit currency", "--map items.currency=currency", "--map paid_in=currency"] {
+        assert_eq!(currencies(&file, options), [Value::Null, Value::Null], "{options}");
+    }
+    assert_eq!(currencies(&file, "--map trivet_currency=has(doc.price)?'CHF':null"), ["CHF", "CHF"]);
+}
+
+#[test]
+fn an_imported_order_in_two_currencies_is_rejected() {
+    let file = |second: &str| format!("{HEADER},currency\n1,u,paid,1700000000,p,1,5,EUR\n1,,,,q,1,{second}\n");
+    gives(&file("7,"), "", r#""trivet_currency":"EUR""#);
+    gives(&file("7,eur"), "", r#""trivet_currency":"EUR""#);
+    gives(&file("7,JPY"), "", "line 3: trivet_currency (currency): 'JPY' differs from 'EUR' on line 2");
+    gives(&file("$7,"), "", "line 3: price: '$7' is not in EUR");
+    gives(&file("7,dollar"), "", "'dollar' is not the code of a currency");
+
+    let orders = "order_id,user_id,status,created_ms\n1,u,paid,1700000000\n";
+    let items = "order_id,product_id,quantity,price,Currency\n1,p,1,5,EUR\n1,q,1,7,JPY\n";
+    let found = read_with_items(orders, items, "");
+    assert!(matches!(&found[..], [Err(why)] if why.contains("'JPY' differs from 'EUR' on line 2 of")), "{found:?}");
+}
+
+#[test]
+fn a_json_field_named_currency_counts_unless_trivet_has_written_the_order() {
+    let order = r#"{"order_id":"a","business_key":"a","user_id":"u","status":"paid","amount":5.00,"items":[],"created_ms":1700000000000,"updated_ms":1700000000000,"currency":"JPY"}"#;
+    gives(order, "", r#""trivet_currency":"JPY","currency":"JPY"}"#);
+    let item = r#"[{"product_id":"p","quantity":1,"currency":"EUR"}]"#;
+    gives(&order.replace("[]", item), "", "'EUR' differs from 'JPY'");
+
+    for field in [r#""trace":[]"#, r#""trivet_currency":"EUR""#] {
+        let written = order.replace('}', &format!(",{field}}}"));
+        assert_eq!(read(&written, ""), Ok(vec![Ok(written)]));
+    }
 }
 
 #[test]
@@ -250,11 +299,11 @@ fn the_status_of_an_imported_shopify_order_comes_from_three_columns() {
         ("paid", "fulfilled", "", "0.00", ("shipped", 20.0)),
         ("paid", "partial", "", "0.00", ("paid", 20.0)),
         ("Paid", "unfulfilled", "", "", ("paid", 20.0)),
-        ("paid", "fulfilled", "2024-05-02", "0.00", ("cancelled", 20.0)),
+        ("paid", "fulfilled", "2024-05-02 09:00:00 -0700", "0.00", ("cancelled", 20.0)),
         ("partially_refunded", "unfulfilled", "", "0.01", ("paid", 19.99)),
         ("partially_refunded", "fulfilled", "", "25.00", ("shipped", 0.0)),
         ("refunded", "fulfilled", "", "20.00", ("refunded", 20.0)),
-        ("refunded", "restocked", "2024-05-02", "20.00", ("refunded", 20.0)),
+        ("refunded", "restocked", "2024-05-02 09:00:00 -0700", "20.00", ("refunded", 20.0)),
         ("pending", "fulfilled", "", "0.00", ("awaiting_payment", 20.0)),
         ("authorized", "unfulfilled", "", "0.00", ("awaiting_payment", 20.0)),
         ("voided", "unfulfilled", "", "0.00", ("cancelled", 20.0)),

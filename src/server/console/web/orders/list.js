@@ -1,4 +1,4 @@
-// The newest orders by status, in pages that lead in both directions, and the search for an order or a user.
+// The newest orders by status and last change, in pages that lead in both directions, and the search for an order or a user.
 //
 // Without the index, each page scans the table. So the page is not live: it reads only when the user asks.
 
@@ -20,17 +20,22 @@ export async function loadOrders(params, cluster, call) {
 
   const search = params.get('search') || undefined;
   const status = STATUSES.has(params.get('status')) ? params.get('status') : null;
-  const selection = { statuses: status ? [toProtoStatus(status)] : [], userId: search };
+  const changed = params.get('changed') || undefined;
+  const changedMs = changed && Math.max(0, Date.parse(changed));
+  if (Number.isNaN(changedMs)) throw Object.assign(new Error('the time of the last change is not valid: open Orders, and choose it again'), { status: 400 });
+
+  const selection = { statuses: status ? [toProtoStatus(status)] : [], userId: search, changedSinceMs: changedMs?.toString() };
   const request = { selection, pageSize: ORDERS_PER_PAGE, pageToken: params.get('page') ?? undefined, level: levelFor() };
 
   const [page, matches] = await Promise.all([attempt(call('orders.v1.Orders/ListOrders', request)), search ? findOrders(search, call) : []]);
-  const source = sourceOf(search, status, cluster);
-  return { params, search, status, page, matches, source, counter: { selection } };
+  const source = sourceOf({ search, status, changed }, cluster);
+  return { params, search, status, changed, page, matches, source, counter: { selection } };
 }
 
 // The `name` and `state` of the view that the list needs. Undefined if the list scans the table.
-function sourceOf(search, status, cluster) {
-  const name = search ? 'orders_by_user' : `order_index_by_${status ? 'status' : 'time'}`;
+function sourceOf({ search, status, changed }, cluster) {
+  const index = changed ? 'change' : status ? 'status' : 'time';
+  const name = search ? 'orders_by_user' : `order_index_by_${index}`;
   const view = viewOf(cluster, name);
   return (view || search) && { name, state: view?.state ?? 'missing' };
 }
@@ -58,17 +63,18 @@ export function orders(loaded, state, change) {
     heading,
     h('section.card', {}, searchForm('#orders', {},
       textField(params, 'search', 'Order id, business key or user', { placeholder: 'All orders' }),
+      textField(params, 'changed', 'Changed since', { type: 'datetime-local' }),
       submit('Find'))),
     outdatedNotice(undefined, [page, ...matches].some(({ header }) => header?.degraded)),
     matches.filter(({ order }) => order).map((match) => h('div.match', {}, card(match.label, null, orderTable([match])))),
-    !isOnlyMatch && statusTabs(search, loaded.status),
+    !isOnlyMatch && statusTabs(loaded),
     [...distinct.values()].map((failure) => explained(failure, loaded.source)),
     !isOnlyMatch && !page.failure && list(loaded, change),
   ];
 }
 
-function statusTabs(search, chosen) {
-  const tab = (status, label) => h('a', { href: address('#orders', { search, status }), 'aria-current': status === chosen && 'page' }, label);
+function statusTabs({ search, changed, status: chosen }) {
+  const tab = (status, label) => h('a', { href: address('#orders', { search, changed, status }), 'aria-current': status === chosen && 'page' }, label);
   return h('div.tabs', {}, tab(null, 'All'), [...STATUSES].map(([status, [, label]]) => tab(status, label)));
 }
 
@@ -82,18 +88,19 @@ function explained(failure, source) {
   return refusal({ ...failure, message });
 }
 
-function list({ search, status, page, matches, source, counter }, change) {
+function list({ search, status, changed, page, matches, source, counter }, change) {
   const name = search ? ['Orders of the user ', data(search)] : 'Orders';
   const hasAny = page.orders.length > 0 || Boolean(page.pageToken || page.previousToken);
 
   return h('div.listed', {}, card(name, hasAny && countButton(counter, change),
-    page.orders.length > 0 ? orderTable(page.orders) : empty(sentence(whyEmpty(search, status, hasAny, matches))),
-    pager({ search, status }, page),
+    page.orders.length > 0 ? orderTable(page.orders) : empty(sentence(whyEmpty({ search, status, changed }, hasAny, matches))),
+    pager({ search, changed, status }, page),
     !source && hasAny && h('small', {}, sentence('each page and each count scans all orders. With `trivet order setup --index`, they need no scan'))));
 }
 
-function whyEmpty(search, status, hasOtherPages, matches) {
+function whyEmpty({ search, status, changed }, hasOtherPages, matches) {
   if (hasOtherPages) return 'the orders of this page have changed meanwhile: go to another page';
+  if (changed) return `no order ${search ? 'of this user ' : ''}${status ? 'with this status ' : ''}has changed since this time`;
   if (status) return `no order ${search ? 'of this user ' : ''}has this status`;
   if (!search) return 'no orders yet: `trivet order create` submits one, and `trivet order import` reads a file';
   return matches.length > 0 ? 'this user has no orders' : 'no order has this id, business key or user. The search needs the whole text, in the same case';
