@@ -1,6 +1,7 @@
 //! Tests every promise of the service on a node in memory, and interrupts calls at every write.
 
 mod archiving;
+mod books;
 mod checking_out;
 mod courses;
 mod creating;
