@@ -1,4 +1,4 @@
-"""A shop. `python3 shop.py PORT` serves its pages, and `python3 shop.py mails` sends its receipts."""
+"""A shop. `python3 shop.py PORT` serves its pages, `mails` sends its receipts, and `ship` ships its orders."""
 
 import contextlib
 import json
@@ -61,6 +61,28 @@ def my_orders(user: str) -> Answer:
     return 200, [{"order": order.id, "amount": str(order.amount), "status": order.status} for order in orders]
 
 
+def on_payment(order_id: str, event: str) -> Answer:
+    """Handles an event of the payment service, which can come late, twice and out of order."""
+    try:
+        order = db.orders.transition(order_id, "paid", who="payments", request_id=event)
+    except trivet.Conflict as conflict:
+        if conflict.order is None or conflict.order.received == 0:
+            raise  # No order has this money, so the service must send the event again.
+        order = conflict.order
+    if order.status == "cancelled" and order.kept > 0:
+        print(f"pay back {order.kept}, with the idempotency key {order.id}", flush=True)
+        order = db.orders.update(order.id, who="payments", refund=order.kept, request_id="late-payment")
+    return 200, {"status": order.status, "kept": str(order.kept)}
+
+
+def ship() -> None:
+    """Ships the paid orders, without the pieces that refunds have taken off."""
+    for order in db.orders.all(status="paid", oldest_first=True):
+        with contextlib.suppress(trivet.Conflict):  # The order has changed since, or has nothing left to ship.
+            db.orders.transition(order.id, "shipped", who="store", if_revision=order.revision)
+            print(f"to {order.user}:", {item.product: item.quantity - item.returned for item in order.items})
+
+
 def send_receipt(job: trivet.Job) -> None:
     """Prints a mail. If this raises an exception, the queue delivers the job again later."""
     print(f"to {job.json['to']}: thank you for order {job.key}", flush=True)
@@ -71,12 +93,13 @@ ROUTES: dict[str, Callable[..., Answer]] = {
     r"PUT /users/(\w+)/cart/(\w+)/([1-9]\d?)": add_to_cart,
     r"POST /users/(\w+)/checkout/(\d{1,18})": checkout,
     r"GET /users/(\w+)/orders": my_orders,
+    r"POST /payments/([\w-]+)/([\w-]+)": on_payment,
 }
 NO_PAGE: Answer = 404, {"error": "no such page"}
 
 
 class Pages(BaseHTTPRequestHandler):
-    """Stands in for your web framework. A real shop takes the user from a login."""
+    """Stands in for your web framework. A real shop takes the user from a login, and verifies payment events."""
 
     def answer(self) -> None:
         """Calls the function of a route, and sends its answer as JSON."""
@@ -100,5 +123,7 @@ class Pages(BaseHTTPRequestHandler):
 if __name__ == "__main__":
     if sys.argv[1] == "mails":
         db.queue("shop_mails").work(send_receipt)
+    elif sys.argv[1] == "ship":
+        ship()
     else:
         ThreadingHTTPServer(("127.0.0.1", int(sys.argv[1])), Pages).serve_forever()

@@ -18,7 +18,7 @@ ORDERS_OF_A_SHOP = 16_500
 
 @pytest.fixture(scope="module", autouse=True)
 def shop(admin):
-    admin.orders.set_up(checkout=True, shards=1)
+    admin.orders.set_up(checkout=True, keep=[], shards=1)
 
 
 @pytest.fixture
@@ -155,11 +155,14 @@ def test_an_erasure_removes_the_user_and_keeps_the_amounts(db, name):
     items = [Item("post", fields={"to": "Elm Street"}, no_stock=True)]
     order = db.orders.create(key=name, user=name, amount=3, currency="EUR", items=items, fields={"to": "Elm Street"})
     assert db.orders.erase(name, dry_run=True) == trivet.Erasure([order.id], 1, None)
+    with pytest.raises(trivet.Conflict):
+        db.orders.erase(name)
     assert db.orders.get(order.id) == order and not order.erased
 
+    db.orders.transition(order.id, "cancelled", who="desk")
     erasure = db.orders.erase(name)
     erased = db.orders.get_by_key(name)
-    assert erasure == trivet.Erasure([order.id], 1, erased.user) and erased.user != name
+    assert erasure == trivet.Erasure([order.id], 0, erased.user) and name not in (erased.user, erased.key)
     assert (erased.erased, erased.amount, erased.currency) == (True, 3, "EUR")
     assert (erased.fields, erased.items) == ({}, [Item("post", no_stock=True)])
     assert db.orders.erase(name).order_ids == []
@@ -167,13 +170,14 @@ def test_an_erasure_removes_the_user_and_keeps_the_amounts(db, name):
 
 def test_a_long_erasure_continues_to_its_end(admin, name):
     def create(number):
-        return admin.orders.create(key=f"{name}-{number}", user=name, amount=1).id
+        order = admin.orders.create(key=f"{name}-{number}", user=name, amount=1, fields={f"f{number % 2}": 1})
+        return admin.orders.transition(order.id, "cancelled", who="desk").id
 
     with ThreadPoolExecutor(16) as pool:
         placed = sorted(pool.map(create, range(ORDERS_OF_A_REGULAR)))
 
     erasure = admin.orders.erase(name)
-    assert (sorted(erasure.order_ids), erasure.open) == (placed, ORDERS_OF_A_REGULAR)
+    assert (sorted(erasure.order_ids), erasure.removed_fields) == (placed, ["f0", "f1"])
     assert (admin.orders.count(user=name), admin.orders.count(user=erasure.new_user)) == (0, ORDERS_OF_A_REGULAR)
 
 

@@ -60,7 +60,7 @@ class _SettingUpCore(Core):
 
 
 def _needs_orders(method: Method[R], missing: NotFound) -> bool:
-    if missing.reason != "UNKNOWN_TABLE" or method is methods.SET_UP_ORDERS:
+    if missing.reason != "UNKNOWN_TABLE" or method.path == methods.SET_UP_ORDERS.path:
         return False
     if method.path.startswith("/trivet.orders."):
         return True

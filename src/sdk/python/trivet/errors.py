@@ -2,7 +2,7 @@
 
 from typing import Literal
 
-from trivet.results import Lease, Row
+from trivet.results import Lease, Order, Row
 
 Kind = Literal[
     "redirect", "refresh", "back off", "unavailable", "invalid", "not found", "undetermined", "corrupt", "internal"
@@ -54,7 +54,7 @@ class NotFound(Error):
 
 
 class Conflict(Error):
-    """The data is not in the state that the call requires. Nothing was written."""
+    """The data is not in the state that the call requires. Nothing was written, except the record of a late payment."""
 
     reason = "PRECONDITION_FAILED"
     kind: Kind = "invalid"
@@ -64,6 +64,10 @@ class Conflict(Error):
     """The index of the condition that failed."""
     operation: int | None = None
     """The index of the operation that failed. Jobs count after all other operations."""
+    order: Order | None = None
+    """If an order has refused a change: that order as it is now. `None` if the client could not read it."""
+    _subject: bytes | None = None
+    """The encoded order, if the node says that one has refused the change. Empty if it is too large for a trailer."""
 
 
 class OutOfBounds(Conflict):

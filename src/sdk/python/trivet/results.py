@@ -397,6 +397,8 @@ class Item:
     """Fields of your own, such as a merchant."""
     no_stock: bool = False
     """The item has no stock, such as shipping or a download, so a checkout takes none."""
+    returned: int = 0
+    """How many of the pieces refunds have named. Ship only the others. A new order ignores it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -442,6 +444,27 @@ class OrderChange:
     """The user that the order had before that move."""
     jobs: list[str] = field(default_factory=list)
     """The jobs that were put, each as `QUEUE` or `QUEUE/NAME`."""
+    returns: dict[str, int] = field(default_factory=dict)
+    """The pieces that left the order, by product."""
+    rejects_refund: bool = False
+    """The change has rejected a refund."""
+    late_payment: Decimal | None = None
+    """The amount of a payment that arrived after the cancellation. `None` for any other change."""
+
+
+@dataclass(frozen=True, slots=True)
+class Refund:
+    """One refund of an order, whole or partial, by status or by amount."""
+
+    at: datetime
+    who: str
+    """Empty if an imported order does not say, like `note` and `request_id`."""
+    note: str
+    request_id: str
+    amount: Decimal
+    """It is 0 if only pieces came back."""
+    returns: dict[str, int] = field(default_factory=dict, hash=False)
+    """The pieces that the refund has named, by product."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -455,11 +478,12 @@ class Order:
     status: str
     """One of `OrderStatus`."""
     amount: Decimal
-    """Partial refunds lower it. It is 0 for a credit note."""
+    """Refunds by amount lower it. It is 0 for a credit note."""
     items: list[Item]
     fields: dict[str, Any]
     created: datetime
     updated: datetime
+    """When the order got its status."""
     trace: list[Step]
     """All steps, oldest first. Empty in `of_user`."""
     version: int
@@ -470,19 +494,33 @@ class Order:
     credit: Decimal | None = None
     """The amount of a credit note. `None` for any other order."""
     refunded: Decimal = Decimal("0.00")
-    """The sum of the partial refunds."""
+    """The part of `total_refunded` that was refunded by amount."""
     step: str | None = None
     """The named step within the status."""
     changes: list[OrderChange] = field(default_factory=list)
     """The updates, oldest first. Empty in `of_user`."""
     repeated: bool = field(default=False, compare=False)
-    """From `transition` and `update`: an earlier attempt with this request id had already made the change."""
+    """From a change of the order: an earlier attempt with this request id had already made the change."""
     revision: int = field(default=0, compare=False)
     """Grows with each change, and is the same in every list. Pass it as `if_revision`."""
     currency: str | None = None
     """The currency of all amounts of the order, such as `EUR`."""
     erased: bool = False
     """The user of the order was erased."""
+    ordered: Decimal = Decimal("0.00")
+    """The amount over which the order was placed. It never changes."""
+    received: Decimal = Decimal("0.00")
+    """The money that has arrived: 0 until the payment. It is always `total_refunded` plus `kept`."""
+    total_refunded: Decimal = Decimal("0.00")
+    """The sum of all refunds, by status or by amount."""
+    kept: Decimal = Decimal("0.00")
+    """The money that the shop has of this order."""
+    refunds: list[Refund] = field(default_factory=list)
+    """All refunds, oldest first. Empty in `of_user`."""
+    changed: datetime | None = field(default=None, compare=False)
+    """When the order was last written in any way. `None` in `of_user`, and from a node that is not upgraded yet."""
+    late_payment: Decimal | None = None
+    """The amount of a payment that arrived after the cancellation, if any."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -503,9 +541,11 @@ class Erasure:
     order_ids: list[str]
     """The orders of the user, live or archived."""
     open: int
-    """How many of them are not completed, cancelled or refunded."""
+    """In a dry run: how many of them are open. An erasure fails until they are closed."""
     new_user: str | None
     """The random id that they have in place of the user's. `None` in a dry run."""
+    removed_fields: list[str] = field(default_factory=list, compare=False)
+    """The sorted paths of the own fields that the orders have lost, or would lose, such as `items.engraving`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -516,6 +556,8 @@ class CurrencyTotals:
     spent: Decimal
     credited: Decimal
     net: Decimal
+    total_refunded: Decimal | None = field(default=None, compare=False)
+    ordered: Decimal | None = field(default=None, compare=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -535,6 +577,10 @@ class UserStats:
     """The currency of the newest of these orders."""
     currencies: dict[str | None, CurrencyTotals] = field(default_factory=dict, hash=False)
     """The totals in each currency, with the key `None` for orders without one. Empty if no order names a currency."""
+    total_refunded: Decimal | None = field(default=None, compare=False)
+    """The sum of all refunds in `currency`, also of the refunded orders. `None` if the cluster does not know it yet."""
+    ordered: Decimal | None = field(default=None, compare=False)
+    """`spent` plus `total_refunded`: the amounts before all refunds."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,5 +1,6 @@
 // The errors of the library. docs/reference/errors.md explains each reason.
 
+import type { Order } from "./orders/order.js";
 import type { Row } from "./rows/row.js";
 
 /** What a caller can do after an error. Except for `undetermined` and `internal`, the call had no effect. */
@@ -51,7 +52,7 @@ export class RateLimited extends TrivetError {}
 /** The write may or may not have taken effect. */
 export class Undetermined extends TrivetError {}
 
-/** The data are not in the state that the call requires. Nothing has changed. */
+/** The data are not in the state that the call requires. Nothing has changed, except the record of a late payment. */
 export class Conflict extends TrivetError {
   /** The row that failed a condition or a bound. `null`: the key is absent. `undefined`: the conflict concerns no row. */
   current: Row | null | undefined;
@@ -59,6 +60,8 @@ export class Conflict extends TrivetError {
   condition: number | undefined;
   /** The index of the operation that was not possible. Jobs count as further operations. */
   operation: number | undefined;
+  /** If an order has refused a change: that order as it is now. Missing if the client could not read it. */
+  order?: Order | undefined;
 }
 
 /** An increment would take a counter beyond its bounds. */

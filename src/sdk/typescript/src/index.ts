@@ -30,17 +30,26 @@ export {
   Undetermined,
 } from "./errors.js";
 export type { CallClass, CallOptions, LevelOptions, ReadOptions } from "./options.js";
+export type { OrderCallOptions, OrderReadOptions } from "./orders/calls.js";
+export type { RejectRefundOptions, TransitionOptions, UpdateJob, UpdateOrderOptions } from "./orders/changes.js";
 export type { EraseOptions, Erasure } from "./orders/erasure.js";
-export type { Item, NewOrder, Order, OrderChange, OrderStatus, PlacedOrder, Step, StepRule } from "./orders/order.js";
+export type {
+  Item,
+  NewOrder,
+  Order,
+  OrderChange,
+  OrderStatus,
+  PlacedOrder,
+  Refund,
+  Step,
+  StepRule,
+} from "./orders/order.js";
 export {
   type Checkout,
   type CurrencyTotals,
   type ListOrdersOptions,
   Orders,
   type Product,
-  type TransitionOptions,
-  type UpdateJob,
-  type UpdateOrderOptions,
   type UserStats,
 } from "./orders/orders.js";
 export type {

@@ -146,6 +146,11 @@ test("wrong arguments are refused without a connection", async (t) => {
     ...[{ user: undefined }, { status: "lost" }, { limit: 501 }, { token: "?" }, { liveOnly: true }].map(
       (options) => () => db.orders.page(bad(options)),
     ),
+    ...[["tea"], { tea: 0 }, { tea: "1" }, { "": 1 }].map(
+      (returns) => () => db.orders.update("id", bad({ who: "desk", requestId: "r", returns })),
+    ),
+    () => db.orders.rejectRefund("id", bad({ who: "desk", refund: "1.00" })),
+    () => db.orders.setUp(bad({ keep: "vat" })),
     () => db.orders.export(bad({ limit: 1 })),
     ...[{ step: undefined }, { filter: ["amount", ">", 1] }, { liveOnly: "no" }].map(
       (options) => () => db.orders.count(bad(options)),

@@ -152,9 +152,6 @@ test("a listed order moves to an account and puts jobs, if it has its revision",
   await rejects(orders.transition(id, "shipped", { who: "desk", ifRevision }), Conflict);
   ok(moved.revision);
   equal((await orders.transition(id, "shipped", { who: "desk", ifRevision: moved.revision })).status, "shipped");
-
-  // The option `user` names the end user of the call, as in every other call.
-  equal((await orders.update(id, { who: "desk", user: guest, fields: { a: 1 } })).user, user);
 });
 
 test("steps keep their effects, and an item without stock takes and returns none", async () => {
@@ -195,10 +192,11 @@ test("totals keep currencies apart", async () => {
   await orders.create({ key: unique("k"), user, amount: "10.00", currency: "EUR", createdMs: 4000 });
   const stats = await orders.stats(user);
   deepEqual([stats.orders, stats.currency, stats.spent, stats.net], [4, "EUR", "10.00", "6.00"]);
+  const unrefunded = (spent: string) => ({ spent, ordered: spent, totalRefunded: "0.00" });
   deepEqual(stats.currencies, [
-    { currency: undefined, orders: 1, spent: "7.00", credited: "0.00", net: "7.00" },
-    { currency: "EUR", orders: 2, spent: "10.00", credited: "4.00", net: "6.00" },
-    { currency: "JPY", orders: 1, spent: "1500.00", credited: "0.00", net: "1500.00" },
+    { currency: undefined, orders: 1, ...unrefunded("7.00"), credited: "0.00", net: "7.00" },
+    { currency: "EUR", orders: 2, ...unrefunded("10.00"), credited: "4.00", net: "6.00" },
+    { currency: "JPY", orders: 1, ...unrefunded("1500.00"), credited: "0.00", net: "1500.00" },
   ]);
   await rejects(orders.create({ key: unique("k"), user, amount: "1.00", currency: "eur" }), /three capital letters/);
 });
@@ -215,8 +213,11 @@ test("an erasure of several calls removes a user's fields, and its dry run chang
   const before = await orders.getByKey(`${user}-0`);
   deepEqual([before?.erased, before?.fields], [false, { street: "Elm 1" }]);
 
-  const { orderIds, open, newUser = "" } = await orders.erase(user);
-  deepEqual([orderIds.sort(), open], [ids, count]);
+  await orders.setUp({ keep: [] });
+  await rejects(orders.erase(user), Conflict);
+  await Promise.all(ids.map((id) => orders.transition(id, "cancelled", { who: "desk" })));
+  const { orderIds, removedFields, newUser = "" } = await orders.erase(user);
+  deepEqual([orderIds.sort(), removedFields], [ids, ["street"]]);
   match(newUser, /^erased-/);
   const erased = await orders.getByKey(`${user}-0`);
   deepEqual([erased?.erased, erased?.user, erased?.fields, erased?.amount], [true, newUser, {}, "2.00"]);

@@ -68,7 +68,8 @@ test("a node serves orders without a unary call", async (t) => {
 
 test("a call on the stream has the fields of its caller", async (t) => {
   const { mock } = await nodeAt(t, 6);
-  const { orders } = client(t, mock.address);
+  const remote = client(t, mock.address);
+  const { orders } = remote;
   await reachStream(orders, mock);
 
   await makeEachCall(orders, "ana");
@@ -78,7 +79,7 @@ test("a call on the stream has the fields of its caller", async (t) => {
   );
 
   const options = { class: "bulk", user: "Müller", traceparent: TRACEPARENT } as const;
-  await orders.create({ key: "k", user: "ben", amount: "1" }, options);
+  await remote.with(options).orders.create({ key: "k", user: "ben", amount: "1" });
   const call = mock.calls.at(-1);
   ok(call?.deadlineMs);
   deepEqual([classOf(call), call.user, call.traceparent, call.seen], ["bulk", "Müller", TRACEPARENT, "7"]);

@@ -1,31 +1,43 @@
 """Converts messages to the results that users see. Values of enums that a later release adds become `unknown`."""
 
 import json
+from collections.abc import Sequence
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal
+from functools import lru_cache
 from typing import Any, get_args
 
 from trivet import results
-from trivet._core import documents
+from trivet._core import documents, order_money
 from trivet._proto import admin, kv, orders, queue
 from trivet.results import Row
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 # The end of the year 9999, which is the end of `datetime`.
 _MILLIS_MAX = 253_402_300_799_999
+_MILLISECOND = timedelta(milliseconds=1)
 ORDER_STATUSES: tuple[str, ...] = get_args(results.OrderStatus)
 # Nodes repeat these properties of an order among its own fields.
-_SERVICE_FIELDS = frozenset(
-    ("trivet_credit", "trivet_refunded", "trivet_steps", "trivet_currency", "trivet_stock", "trivet_erased")
+_SERVICE_FIELDS = (
+    "trivet_credit",
+    "trivet_refunded",
+    "trivet_steps",
+    "trivet_currency",
+    "trivet_stock",
+    "trivet_erased",
+    "trivet_returned",
 )
-_SERVICE_FIELDS_OF_ITEMS = frozenset(("trivet_no_stock",))
+_SERVICE_FIELDS_OF_ITEMS = ("trivet_no_stock",)
+# Number of parsed amounts that are remembered. Most amounts of an order are equal or 0.
+_AMOUNTS_MAX = 256
+_decimal = lru_cache(_AMOUNTS_MAX)(Decimal)
 _JOB_STATES = ("waiting", "leased", "dead", "done", "cancelled")
 _VIEW_STATES = ("building", "ready", "rebuilding", "paused")
 
 
 def moment(millis: int) -> datetime:
     """The time of these milliseconds since 1970."""
-    return _EPOCH + timedelta(milliseconds=min(millis, _MILLIS_MAX))
+    return _EPOCH + _MILLISECOND * min(millis, _MILLIS_MAX)
 
 
 def expiry(message: kv.Versioned | kv.Row | kv.Change) -> datetime | None:
@@ -185,31 +197,49 @@ def lease(found: queue.Lease) -> results.Lease:
 
 
 def order(
-    found: orders.Order, version: int, duplicate: bool = False, archived: bool = False, repeated: bool = False
+    found: orders.Order,
+    version: int,
+    duplicate: bool = False,
+    archived: bool = False,
+    repeated: bool = False,
+    listed: bool = False,
 ) -> results.Order:
-    """An order."""
+    """An order. `listed`: it is from the list of a user."""
+    if not found.ordered:
+        order_money.complete(found, listed)
+    fields = _fields(found.fields, _SERVICE_FIELDS)
+    late_payment = _late_payment(found.fields) if fields.pop("trivet_late_payment", None) is not None else None
+
+    # Lists decode many orders. So many keywords would be slow, and so would iterating over a field without a slice.
     return results.Order(
-        id=found.order_id,
-        key=found.business_key,
-        user=found.user_id,
-        status=_name(ORDER_STATUSES, found.status),
-        amount=Decimal(found.amount),
-        items=[_item(item) for item in found.items],
-        fields=_fields(found.fields, _SERVICE_FIELDS),
-        created=moment(found.created_ms),
-        updated=moment(found.updated_ms),
-        trace=[_step(step) for step in found.trace],
-        version=version,
-        duplicate=duplicate,
-        archived=archived,
-        credit=amount(found.credit),
-        refunded=Decimal(found.refunded or "0.00"),
-        step=found.step or None,
-        changes=[_order_change(change) for change in found.changes],
-        repeated=repeated,
-        revision=found.revision,
-        currency=found.currency or None,
-        erased=found.erased,
+        found.order_id,
+        found.business_key,
+        found.user_id,
+        _name(ORDER_STATUSES, found.status),
+        _decimal(found.amount),
+        [_item(item) for item in found.items[:]],
+        fields,
+        moment(found.created_ms),
+        moment(found.updated_ms),
+        [_step(step) for step in found.trace[:]],
+        version,
+        duplicate,
+        archived,
+        amount(found.credit),
+        _decimal(found.refunded or "0.00"),
+        found.step or None,
+        [_order_change(change) for change in found.changes[:]],
+        repeated,
+        found.revision,
+        found.currency or None,
+        found.erased,
+        _decimal(found.ordered),
+        _decimal(found.received),
+        _decimal(found.total_refunded),
+        _decimal(found.kept),
+        [_refund(refund) for refund in found.refunds[:]],
+        moment(found.changed_ms) if found.changed_ms else None,
+        late_payment,
     )
 
 
@@ -224,12 +254,14 @@ def user_stats(answer: orders.UserStatsResponse) -> results.UserStats:
         net=amount(answer.net),
         currency=answer.currency or None,
         currencies={totals.currency or None: _currency_totals(totals) for totals in answer.currencies},
+        total_refunded=amount(answer.total_refunded),
+        ordered=amount(answer.ordered),
     )
 
 
 def amount(digits: str) -> Decimal | None:
     """An amount that a message may lack."""
-    return Decimal(digits) if digits else None
+    return _decimal(digits) if digits else None
 
 
 def step_rule(rule: orders.StepRule) -> results.StepRule:
@@ -238,20 +270,42 @@ def step_rule(rule: orders.StepRule) -> results.StepRule:
     return results.StepRule(list(rule.after), status, rule.ends_timeout, rule.returns_stock)
 
 
-def _fields(document: str, reserved: frozenset[str] = frozenset()) -> dict[str, Any]:
+def _fields(document: str, reserved: tuple[str, ...] = ()) -> dict[str, Any]:
     fields: dict[str, Any] = documents.parse(document) if document else {}
-    for name in reserved:
-        fields.pop(name, None)
+    if "trivet_" in document:
+        for name in reserved:
+            fields.pop(name, None)
     return fields
+
+
+def _late_payment(document: str) -> Decimal:
+    """The list of a user has this amount only among the fields, where a `float` would round it."""
+    return Decimal(documents.parse_decimals(document.encode())["trivet_late_payment"])
 
 
 def _item(item: orders.Item) -> results.Item:
     fields = _fields(item.fields, _SERVICE_FIELDS_OF_ITEMS)
-    return results.Item(item.product_id, item.quantity, amount(item.price), fields, item.no_stock)
+    return results.Item(item.product_id, item.quantity, amount(item.price), fields, item.no_stock, item.returned)
+
+
+def _refund(refund: orders.Refund) -> results.Refund:
+    at, returns = moment(refund.at_ms), _returns(refund.returns)
+    return results.Refund(at, refund.who, refund.note, refund.request_id, _decimal(refund.amount), returns)
+
+
+def _returns(items: Sequence[orders.ReturnedItem]) -> dict[str, int]:
+    return {item.product_id: item.quantity for item in items[:]}
 
 
 def _currency_totals(totals: orders.CurrencyTotals) -> results.CurrencyTotals:
-    return results.CurrencyTotals(totals.orders, Decimal(totals.spent), Decimal(totals.credited), Decimal(totals.net))
+    return results.CurrencyTotals(
+        orders=totals.orders,
+        spent=Decimal(totals.spent),
+        credited=Decimal(totals.credited),
+        net=Decimal(totals.net),
+        total_refunded=amount(totals.total_refunded),
+        ordered=amount(totals.ordered),
+    )
 
 
 def _order_change(change: orders.OrderChange) -> results.OrderChange:
@@ -265,6 +319,9 @@ def _order_change(change: orders.OrderChange) -> results.OrderChange:
         user=change.user_id or None,
         former_user=change.former_user_id or None,
         jobs=list(change.jobs),
+        returns=_returns(change.returns),
+        rejects_refund=change.rejects_refund,
+        late_payment=amount(change.late_payment),
     )
 
 

@@ -94,7 +94,10 @@ def low_balance(balance: int) -> errors.LowBalance:
 def of_failure(failure: kv.Failure) -> Error:
     """The exception for the failure of a pipelined call."""
     pause = failure.retry_after_ms / 1000 if failure.HasField("retry_after_ms") else None
-    return error_of(failure.reason, failure.message, _CODES.get(failure.code), pause)
+    error = error_of(failure.reason, failure.message, _CODES.get(failure.code), pause)
+    if isinstance(error, errors.Conflict) and failure.HasField("subject"):
+        error._subject = failure.subject
+    return error
 
 
 def of_status(code: StatusCode, message: str | None, trailers: Iterable[tuple[str, str | bytes]] | None) -> Exception:
@@ -105,7 +108,8 @@ def of_status(code: StatusCode, message: str | None, trailers: Iterable[tuple[st
         return errors.Unsupported(f"the node lacks this call; upgrade the cluster: {message}")
     if isinstance(reason, str) and reason:
         status = details if isinstance(details, bytes) else b""
-        refusal = _refused_checkout(status) if reason == "PRECONDITION_FAILED" else None
+        subject = found.get("trivet-subject-bin")
+        refusal = _refusal(status, message or "", subject) if reason == "PRECONDITION_FAILED" else None
         return refusal or error_of(reason, message or "", code, _pause(status))
     # gRPC has no code for a call that found no connection. With any other text, the call counts as sent.
     unsent = code == StatusCode.UNAVAILABLE and (message or "").startswith("failed to connect to all addresses")
@@ -113,7 +117,9 @@ def of_status(code: StatusCode, message: str | None, trailers: Iterable[tuple[st
 
 
 def is_verdict(error: Error) -> bool:
-    """Whether the shard itself refused a write. It would have returned the outcome of an earlier attempt instead."""
+    """Whether the shard or the order itself refused a write. It would have returned an earlier attempt's outcome."""
+    if isinstance(error, errors.Conflict) and error._subject is not None:
+        return True
     return error.reason in _VERDICTS or isinstance(error, errors.OutOfStock | errors.LowBalance)
 
 
@@ -137,11 +143,15 @@ def is_unready(error: Error) -> bool:
     return error.reason in ("NO_QUORUM", "NOT_READY")
 
 
-def _refused_checkout(status: bytes) -> Error | None:
-    """The exception for the `ErrorInfo` of a refused checkout."""
+def _refusal(status: bytes, message: str, subject: str | bytes | None) -> Error | None:
+    """The exception for the `ErrorInfo` of a refused checkout, or of a change that an order has refused."""
     try:
         entries = [dict(_fields(entry)) for number, entry in _fields(_detail(status, b"ErrorInfo")) if number == 3]
         found = {entry.get(1): entry.get(2, b"") for entry in entries}
+        if subject or b"status" in found:
+            conflict = errors.Conflict(message, "PRECONDITION_FAILED")
+            conflict._subject = subject if isinstance(subject, bytes) else b""
+            return conflict
         if isinstance(product := found.get(b"product_id"), bytes):
             return out_of_stock(product.decode(), int(found[b"wanted"]), int(found[b"available"]))
         return low_balance(int(found[b"balance"])) if b"balance" in found else None

@@ -6,7 +6,7 @@ import json
 import math
 import re
 from collections.abc import Iterable
-from datetime import datetime, timedelta
+from datetime import datetime, timedelta, timezone
 from decimal import Decimal, InvalidOperation
 from enum import Enum
 from typing import Final, Literal, TypeVar
@@ -173,7 +173,7 @@ def moment(name: str, given: object) -> int:
         raise ValueError(f"{name} has no time zone: use for example datetime.now(timezone.utc)")
     if given.timestamp() < 0:
         raise ValueError(f"{name} is before 1970")
-    return round(given.timestamp() * 1_000_000) // 1000
+    return (given - datetime(1970, 1, 1, tzinfo=timezone.utc)) // timedelta(milliseconds=1)
 
 
 def version(name: str, given: object) -> int:

@@ -1,6 +1,6 @@
 """The gRPC methods that the client calls, and whether it may repeat them."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Generic, Literal, TypeVar
 
 from google.protobuf.message import Message
@@ -30,10 +30,16 @@ class Method(Generic[R]):
     needs: tuple[int, str] | None = None
     """A feature level, and the part of the request that a node may ignore below it."""
 
+    def needing(self, level: int, feature: str) -> "Method[R]":
+        """The same method, which the client refuses below a feature level. `feature` is a plural."""
+        return replace(self, needs=(level, feature))
+
 
 # The fields of a method that travels as a `ServiceCall`, and the feature level from which nodes take that.
 SERVICE = ("service", "service")
 SERVICE_LEVEL = 6
+# The feature level from which all nodes know returns, rejections, times of changes, and what an erasure keeps.
+BOOKS_LEVEL = 6
 
 _V1, _ORDERS = "/trivet.v1.", "/trivet.orders.v1.Orders/"
 _QUEUE, _LEASES = "/trivet.queue.v1.Queue/", "/trivet.queue.v1.Leases/"

@@ -29,6 +29,13 @@ def status(name: str) -> str:
     return f"ORDER_STATUS_{name.upper()}"
 
 
+def status_list(given: Statuses) -> list[str]:
+    """The argument `status`, which is one status or several."""
+    if given is None:
+        raise TypeError("status is None: omit the argument to select the orders of every status")
+    return [status(name) for name in ([given] if isinstance(given, str) else inputs.many("status", given))]
+
+
 def request_id(given: str | None) -> str:
     """The caller's id of a request, or else a random one."""
     return uuid.uuid4().hex if given is None else inputs.text("request_id", given)
@@ -44,6 +51,27 @@ def fields(given: Mapping[str, object] | None) -> str:
     if given is not None and not isinstance(given, Mapping):
         raise inputs.wrong_type("fields", "a dict", given)
     return documents.to_json(given) if given else ""
+
+
+def returns(given: Mapping[str, int] | None) -> list[orders.ReturnedItem]:
+    """The pieces that leave an order."""
+    if given is not None and not isinstance(given, Mapping):
+        raise inputs.wrong_type("returns", "a dict of products and quantities", given)
+
+    return [
+        orders.ReturnedItem(
+            product_id=inputs.text("the product", product),
+            quantity=inputs.integer("the quantity", quantity, 1, inputs.UINT32_MAX),
+        )
+        for product, quantity in (given or {}).items()
+    ]
+
+
+def kept_fields(paths: Iterable[str] | None) -> orders.KeptFields | None:
+    """The argument `keep`. An empty list keeps no field, and `None` leaves the setting as it is."""
+    if paths is None:
+        return None
+    return orders.KeptFields(paths=[inputs.text("a path in keep", path) for path in inputs.many("keep", paths)])
 
 
 def jobs(bodies: Mapping[str, object] | None, delays: Mapping[str, Seconds] | None) -> list[OrderJob]:
@@ -98,21 +126,22 @@ def selection(
     statuses: Statuses,
     since: datetime | None,
     until: datetime | None,
+    changed_since: datetime | None,
     user: str | Omitted,
     step: str | Omitted,
     tests: Where,
     with_archived: bool,
 ) -> orders.OrderSelection:
     """The orders of a list, count or export. It always says whether it includes the archive."""
-    for name, given in (("status", statuses), ("user", user), ("step", step)):
+    for name, given in (("user", user), ("step", step)):
         if given is None:
             raise TypeError(f"{name} is None: omit the argument to select the orders of every {name}")
 
-    names = [statuses] if isinstance(statuses, str) else inputs.many("status", statuses)
     return orders.OrderSelection(
-        statuses=[status(name) for name in names],
+        statuses=status_list(statuses),
         since_ms=None if since is None else inputs.moment("since", since),
         until_ms=None if until is None else inputs.moment("until", until),
+        changed_since_ms=None if changed_since is None else inputs.moment("changed_since", changed_since),
         user_id=None if user is OMITTED else inputs.text("the user", user),
         step=None if step is OMITTED else inputs.text("step", step),
         filter=inputs.field_tests(tests, "filter"),

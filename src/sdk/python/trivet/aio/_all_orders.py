@@ -1,6 +1,5 @@
 """The calls that work on many orders: lists, counts, exports and erasures."""
 
-from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
@@ -28,6 +27,7 @@ class AllOrders(Reader):
         status: Statuses = (),
         since: datetime | None = None,
         until: datetime | None = None,
+        changed_since: datetime | None = None,
         user: str | Omitted = OMITTED,
         step: str | Omitted = OMITTED,
         filter: Where = (),
@@ -38,14 +38,15 @@ class AllOrders(Reader):
     ) -> OrderPage:
         """Returns a page of at most `limit` orders, newest first and with their traces. `limit` is at most 500.
 
-        `status` is one status or several. The orders were created at or after `since`, and before `until`. `step` is
-        a named step. `filter` tests the stored documents, as in `Table.scan`. `with_archived` adds archived orders.
+        `status` is one status or several. The orders were created at or after `since`, and before `until`. Their
+        `changed` is at least `changed_since`. `step` is a named step. `filter` tests the stored documents, as in
+        `Table.scan`. `with_archived` adds archived orders.
 
         `token` is the `next` or `previous` of a page with the same selection and order. Without `user` and without the
         index of `set_up`, each page scans the table.
         """
         answer = await self._list(
-            order_inputs.selection(status, since, until, user, step, filter, with_archived),
+            order_inputs.selection(status, since, until, changed_since, user, step, filter, with_archived),
             inputs.flag("oldest_first", oldest_first),
             b"" if token is None else inputs.cursor_bytes(token, "the token"),
             inputs.integer("limit", limit, 1, PAGE_MAX),
@@ -60,6 +61,7 @@ class AllOrders(Reader):
         status: Statuses = (),
         since: datetime | None = None,
         until: datetime | None = None,
+        changed_since: datetime | None = None,
         user: str | Omitted = OMITTED,
         step: str | Omitted = OMITTED,
         filter: Where = (),
@@ -69,7 +71,7 @@ class AllOrders(Reader):
         cursor: str | None = None,
     ) -> Pages[Order]:
         """Lists the orders of `page`, and fetches further pages while you iterate. `limit` bounds the whole list."""
-        selection = order_inputs.selection(status, since, until, user, step, filter, with_archived)
+        selection = order_inputs.selection(status, since, until, changed_since, user, step, filter, with_archived)
         inputs.flag("oldest_first", oldest_first)
 
         async def fetch(cursor: bytes, limit: int) -> tuple[list[Order], bytes | None]:
@@ -84,6 +86,7 @@ class AllOrders(Reader):
         status: Statuses = (),
         since: datetime | None = None,
         until: datetime | None = None,
+        changed_since: datetime | None = None,
         user: str | Omitted = OMITTED,
         step: str | Omitted = OMITTED,
         filter: Where = (),
@@ -92,7 +95,7 @@ class AllOrders(Reader):
     ) -> int:
         """Counts the orders that `export` would list. Each part of a long count has the whole timeout."""
         live_only = order_inputs.is_live_only(with_archived, live_only)
-        selection = order_inputs.selection(status, since, until, user, step, filter, not live_only)
+        selection = order_inputs.selection(status, since, until, changed_since, user, step, filter, not live_only)
         method, request = _selecting(methods.COUNT_ORDERS, selection), orders.CountOrdersRequest(selection=selection)
         self._check_reads_newest("count")
 
@@ -108,6 +111,7 @@ class AllOrders(Reader):
         status: Statuses = (),
         since: datetime | None = None,
         until: datetime | None = None,
+        changed_since: datetime | None = None,
         user: str | Omitted = OMITTED,
         step: str | Omitted = OMITTED,
         filter: Where = (),
@@ -119,9 +123,11 @@ class AllOrders(Reader):
 
         The arguments select as in `page`, but archived orders are included. `live_only` leaves them out, and so does
         `with_archived=False`. The export must end within the history window of the tables.
+
+        A sync misses nothing if `changed_since` is the greatest `changed` of its last complete export.
         """
         live_only = order_inputs.is_live_only(with_archived, live_only)
-        selection = order_inputs.selection(status, since, until, user, step, filter, not live_only)
+        selection = order_inputs.selection(status, since, until, changed_since, user, step, filter, not live_only)
         method = _selecting(methods.EXPORT_ORDERS, selection)
         self._check_reads_newest("export")
 
@@ -133,24 +139,30 @@ class AllOrders(Reader):
         return Pages(fetch, None, cursor)
 
     async def erase(self, user: str, *, dry_run: bool = False) -> Erasure:
-        """Removes the own fields and notes of a user's orders, and replaces the user's id with a random one.
+        """Removes the notes and own fields of a user's orders, except the fields that `set_up` keeps.
 
-        Amounts, items and business keys stay. `dry_run` only finds the orders. Each part of a long erasure has the
-        whole timeout. After any error, some orders may be erased: call it again, and the others get another random id.
+        It replaces the user's id with a random one, and the business keys with digests. Amounts and items stay. Raises
+        `Conflict` if an order is open, or would lose a field before `keep` was set once. `dry_run` changes nothing.
+
+        Each part of a long erasure has the whole timeout. After an error, some orders may be erased: call it again, and
+        the others get another random id.
         """
         request = orders.EraseUserRequest(
             user_id=inputs.text("the user", user), dry_run=inputs.flag("dry_run", dry_run)
         )
-        method = methods.PLAN_ERASURE if dry_run else methods.ERASE_USER
+        # An older node would also remove the fields that the books need.
+        method = (methods.PLAN_ERASURE if dry_run else methods.ERASE_USER).needing(methods.BOOKS_LEVEL, "erasures")
 
         order_ids: list[str] = []
+        removed: set[str] = set()
         still_open = 0
         while True:
             answer = await self._cores.current().call(method, request, self._origin)
             order_ids += answer.order_ids
+            removed.update(answer.removed_fields)
             still_open += answer.open
             if not answer.page_token:
-                return Erasure(order_ids, still_open, answer.new_user_id or None)
+                return Erasure(order_ids, still_open, answer.new_user_id or None, sorted(removed))
             request.page_token = answer.page_token
 
     async def _list(
@@ -168,8 +180,10 @@ class AllOrders(Reader):
 
 
 def _selecting(method: Method[R], selection: orders.OrderSelection) -> Method[R]:
-    """A node that ignored the step or the filter would return too many orders."""
-    return replace(method, needs=(FILTER_LEVEL, "step and filter")) if selection.step or selection.filter else method
+    """A node that ignored a part of the selection would return too many orders."""
+    if selection.HasField("changed_since_ms"):
+        return method.needing(methods.BOOKS_LEVEL, "selections with changed_since")
+    return method.needing(FILTER_LEVEL, "step and filter") if selection.step or selection.filter else method
 
 
 def _orders_of(page: orders.ListOrdersResponse | orders.ExportOrdersResponse) -> list[Order]:

@@ -6,11 +6,14 @@ import type {
   Item as ItemMessage,
   OrderChange as ChangeMessage,
   Order as OrderMessage,
+  Refund as RefundMessage,
+  ReturnedItem,
   StepRule as StepRuleMessage,
 } from "../generated/messages.js";
 import { Decimal } from "../rows/decimal.js";
 import { parseJson, serializable, toJson } from "../rows/json.js";
 import { newRequestId } from "./keys.js";
+import { completeMoney } from "./money.js";
 
 const STATUSES = ["awaiting_payment", "paid", "shipped", "completed", "cancelled", "refunding", "refunded"] as const;
 
@@ -22,6 +25,8 @@ const SERVICE_FIELDS = [
   "trivet_currency",
   "trivet_stock",
   "trivet_erased",
+  "trivet_returned",
+  "trivet_late_payment",
   "trivet_no_stock",
 ];
 
@@ -38,6 +43,8 @@ export interface Item<Money = string> {
   fields?: Record<string, unknown> | undefined;
   /** The item has no stock, such as shipping or a download, so a checkout takes none. */
   noStock?: boolean | undefined;
+  /** How many of the pieces refunds have named; missing if none. Ship only the others. A new order ignores it. */
+  returned?: number | undefined;
 }
 
 /** An order to create. */
@@ -96,6 +103,25 @@ export interface OrderChange {
   readonly formerUser?: string | undefined;
   /** The jobs that were put, each as its queue, or as `QUEUE/NAME`. */
   readonly jobs?: string[];
+  /** The pieces that left the order, by product. */
+  readonly returns?: Record<string, number>;
+  /** Whether the change has rejected a refund. */
+  readonly rejectsRefund?: boolean;
+  /** The amount of a payment that arrived after the cancellation. Missing in any other change. */
+  readonly latePayment?: string | undefined;
+}
+
+/** One refund of an order, whole or partial, by status or by amount. */
+export interface Refund {
+  readonly atMs: number;
+  /** Empty if an imported order does not say, like `note` and `requestId`. */
+  readonly who: string;
+  readonly note: string;
+  readonly requestId: string;
+  /** It is `"0.00"` if only pieces came back. */
+  readonly amount: string;
+  /** The pieces that the refund has named, by product. */
+  readonly returns: Record<string, number>;
 }
 
 /** An order. Times are in milliseconds since 1970. */
@@ -108,23 +134,38 @@ export interface Order {
   readonly status: OrderStatus | "unknown";
   /** The named step within the status. */
   readonly step?: string | undefined;
-  /** Partial refunds lower it. It is `"0.00"` for a credit note. */
+  /** Refunds by amount lower it. It is `"0.00"` for a credit note. */
   readonly amount: string;
   /** The currency of all its amounts. Missing if the order names none. */
   readonly currency?: string | undefined;
-  /** The sum of the partial refunds. */
+  /** The amount over which the order was placed. It never changes. */
+  readonly ordered?: string;
+  /** The money that has arrived: `"0.00"` until the payment. It is always `totalRefunded` plus `kept`. */
+  readonly received?: string;
+  /** The sum of all refunds, by status or by amount. */
+  readonly totalRefunded?: string;
+  /** The money that the shop has of this order. */
+  readonly kept?: string;
+  /** The part of `totalRefunded` that was refunded by amount. */
   readonly refunded?: string;
+  /** All refunds, oldest first. Empty in `ofUser`. */
+  readonly refunds?: Refund[];
+  /** The amount of a payment that arrived after the cancellation, if any. */
+  readonly latePayment?: string | undefined;
   /** The amount of a credit note. Missing in any other order. */
   readonly credit?: string | undefined;
   readonly items: Item[];
   readonly fields: Record<string, unknown>;
   readonly createdMs: number;
+  /** When the order got its status. */
   readonly updatedMs: number;
+  /** When the order was last written in any way. Missing in `ofUser`, and from a node that is not upgraded yet. */
+  readonly changedMs?: number | undefined;
   /** All steps, oldest first. Empty in `ofUser`. */
   readonly trace: Step[];
   /** The updates, oldest first. Empty in `ofUser`. */
   readonly changes?: OrderChange[];
-  /** From `transition` and `update`: an earlier attempt with this request id had already made the change. */
+  /** From a change of the order: an earlier attempt with this request id had already made the change. */
   readonly repeated?: boolean;
   /** The version of the order's row. In `ofUser`, it is that of the row in the view. */
   readonly version: bigint;
@@ -144,6 +185,14 @@ export interface PlacedOrder extends Order {
 /** @internal */
 export function statusNumber(status: unknown): number {
   return STATUSES.indexOf(check.choice("a status", status, STATUSES)) + 1;
+}
+
+/**
+ * The option `status`, which is one status or several.
+ * @internal
+ */
+export function statusNumbers(status: OrderStatus | readonly OrderStatus[] = []): number[] {
+  return [status].flat().map(statusNumber);
 }
 
 /**
@@ -176,8 +225,14 @@ export function stepRuleOf({ status, after, endsTimeout, returnsStock }: StepRul
 function fieldsOf(json: string): Record<string, unknown> {
   if (json === "") return {};
   const fields = parseJson(json) as Record<string, unknown>;
-  for (const name of SERVICE_FIELDS) Reflect.deleteProperty(fields, name);
+  if (json.includes("trivet_")) for (const name of SERVICE_FIELDS) Reflect.deleteProperty(fields, name);
   return fields;
+}
+
+/** An order with a late payment has received just that. The field itself is a number, which would be rounded. */
+function latePaymentOf({ fields, received }: OrderMessage): string | undefined {
+  const isLate = fields.includes("trivet_late_payment") && "trivet_late_payment" in (parseJson(fields) as object);
+  return isLate ? received : undefined;
 }
 
 /** @internal */
@@ -201,7 +256,7 @@ export function orderMessage(order: NewOrder<string | Decimal>, further: readonl
     amount: money("amount", order.amount),
     currency: check.optional(check.name, "currency", order.currency),
     items: check.list("items", order.items ?? []).map((item) => {
-      check.properties("an item", item, ["product", "quantity", "price", "fields", "noStock"]);
+      check.properties("an item", item, ["product", "quantity", "price", "fields", "noStock", "returned"]);
       return {
         productId: check.name("product", item.product),
         quantity: check.count("quantity", item.quantity),
@@ -215,9 +270,22 @@ export function orderMessage(order: NewOrder<string | Decimal>, further: readonl
   };
 }
 
+function statusOf(number: number): Order["status"] {
+  return STATUSES[number - 1] ?? "unknown";
+}
+
+/**
+ * An order from the list of a user.
+ * @internal
+ */
+export function listedOrderOf(order: OrderMessage, version: bigint): Order {
+  if (order.ordered === "") completeMoney(order, statusOf(order.status), true);
+  return orderOf(order, version, false);
+}
+
 /** @internal */
 export function orderOf(order: OrderMessage, version: bigint, archived: boolean, repeated = false): Order {
-  const statusOf = (number: number): Order["status"] => STATUSES[number - 1] ?? "unknown";
+  if (order.ordered === "") completeMoney(order, statusOf(order.status), false);
   return serializable({
     id: order.orderId,
     key: order.businessKey,
@@ -245,10 +313,17 @@ export function orderOf(order: OrderMessage, version: bigint, archived: boolean,
     revision: order.revision,
     currency: order.currency || undefined,
     erased: order.erased,
+    ordered: order.ordered,
+    received: order.received,
+    totalRefunded: order.totalRefunded,
+    kept: order.kept,
+    refunds: order.refunds.map(refundOf),
+    changedMs: order.changedMs || undefined,
+    latePayment: latePaymentOf(order),
   });
 }
 
-function itemOf({ productId, quantity, price, fields: json, noStock }: ItemMessage): Item {
+function itemOf({ productId, quantity, price, fields: json, noStock, returned }: ItemMessage): Item {
   const fields = fieldsOf(json);
   return {
     product: productId,
@@ -256,10 +331,20 @@ function itemOf({ productId, quantity, price, fields: json, noStock }: ItemMessa
     price: price || undefined,
     ...(Object.keys(fields).length > 0 && { fields }),
     ...(noStock && { noStock }),
+    ...(returned > 0 && { returned }),
   };
 }
 
-function changeOf({ atMs, who, note, to, refund, fields, userId, formerUserId, jobs }: ChangeMessage): OrderChange {
+function returnsOf(items: readonly ReturnedItem[]): Record<string, number> {
+  return Object.fromEntries(items.map(({ productId, quantity }) => [productId, quantity]));
+}
+
+function refundOf({ atMs, who, note, requestId, amount, returns }: RefundMessage): Refund {
+  return { atMs, who, note, requestId, amount, returns: returnsOf(returns) };
+}
+
+function changeOf(change: ChangeMessage): OrderChange {
+  const { atMs, who, note, to, refund, fields, userId, formerUserId, jobs } = change;
   return {
     atMs,
     who,
@@ -270,5 +355,8 @@ function changeOf({ atMs, who, note, to, refund, fields, userId, formerUserId, j
     user: userId || undefined,
     formerUser: formerUserId || undefined,
     jobs,
+    returns: returnsOf(change.returns),
+    rejectsRefund: change.rejectsRefund,
+    latePayment: change.latePayment || undefined,
   };
 }

@@ -1,7 +1,5 @@
 // The calls of the orders service. `setUp` creates its tables.
 
-import { randomUUID } from "node:crypto";
-
 import * as check from "../check.js";
 import { LowBalance, OutOfStock, required } from "../errors.js";
 import {
@@ -10,25 +8,38 @@ import {
   type GetOrderRequestInit,
   type Header,
   OrdersService,
-  type TransitionRequestInit,
-  type UpdateJobInit,
 } from "../generated/messages.js";
-import { CALL, type CallOptions, LEVEL, type LevelOptions, narrow, type Scope } from "../options.js";
+import { CALL, LEVEL, type Scope } from "../options.js";
 import { PAGE, type PageOptions, Pages, pageSize } from "../pages.js";
 import { nullIfUnknown } from "../queues/queue.js";
 import type { Decimal } from "../rows/decimal.js";
 import { parseJson, serializable } from "../rows/json.js";
 import { bounded } from "../rows/source-age.js";
 import type { Store } from "../rows/store.js";
-import { encodeValue } from "../rows/values.js";
 import { slotOf, slotOfPartition } from "../slots.js";
 import type { Place } from "../transport/slot-map.js";
 import type { Method } from "../wire/codec.js";
-import { call, type OrderPlan } from "./calls.js";
+import {
+  call,
+  type OrderCallOptions,
+  type OrderPlan,
+  type OrderReadOptions,
+  orderScope,
+  placeOfOrder,
+} from "./calls.js";
+import {
+  jobMessage,
+  rejectRefund,
+  type RejectRefundOptions,
+  transition,
+  type TransitionOptions,
+  update,
+  type UpdateOrderOptions,
+} from "./changes.js";
 import { erase, type EraseOptions, type Erasure } from "./erasure.js";
 import { businessKey } from "./keys.js";
 import {
-  fieldsJson,
+  listedOrderOf,
   money,
   type NewOrder,
   type Order,
@@ -37,6 +48,7 @@ import {
   type OrderStatus,
   type PlacedOrder,
   statusNumber,
+  statusNumbers,
   type StepRule,
   stepRuleOf,
 } from "./order.js";
@@ -58,8 +70,6 @@ import { setUp, type SetUpOptions, type SetUpStates } from "./set-up.js";
 
 /** Number of orders in a page. */
 const PAGE_MAX = 100;
-/** The options of each change of an order. */
-const CHANGE = [...CALL, "who", "note", "ifVersion", "ifRevision", "requestId"];
 
 /** An order whose stock, payment and jobs take effect together with it. */
 export interface Checkout<Money = string> extends NewOrder<Money> {
@@ -72,48 +82,11 @@ export interface Checkout<Money = string> extends NewOrder<Money> {
   jobs?: readonly { queue: string; body: unknown; delayMs?: number | undefined }[] | undefined;
 }
 
-/** Options of `Orders.transition`. */
-export interface TransitionOptions extends CallOptions {
-  /** The person or program that makes the change, for the trace. */
-  who: string;
-  /** Why the change is made, for the trace. */
-  note?: string | undefined;
-  /** Makes the change only if the order has this version. */
-  ifVersion?: bigint;
-  /** Makes the change only if the order has this revision, which all lists have too. */
-  ifRevision?: number;
-  /** Identifies the request across processes. The default is random. */
-  requestId?: string | undefined;
-}
-
-/** A job that an update puts. If its queue still knows its key, the update throws `Conflict`. */
-export interface UpdateJob {
-  /** A missing queue is created. */
-  queue: string;
-  body: unknown;
-  /** The job is due after this time. */
-  delayMs?: number | undefined;
-  /** Tells apart the jobs of one order in one queue. The job's key is `ORDER_ID/NAME`, or without a name the id. */
-  name?: string | undefined;
-}
-
-/** Options of `Orders.update`. */
-export interface UpdateOrderOptions extends TransitionOptions {
-  /** The status or named step to move to. */
-  to?: string | undefined;
-  /** The part of the amount to refund, such as `"2.50"`. It needs a `requestId`, and is made once for each. */
-  refund?: string | Decimal | undefined;
-  /** The own fields to set. A `null` removes its field. */
-  fields?: object | undefined;
-  /** The user to move the order to, such as the account that a guest has opened. */
-  toUser?: string | undefined;
-  /** At most 8 jobs to put. */
-  jobs?: readonly UpdateJob[] | undefined;
-}
-
 /** Options of `Orders.ofUser`. */
-export interface ListOrdersOptions extends LevelOptions, PageOptions {
-  /** Only orders in one of these statuses. */
+export interface ListOrdersOptions extends OrderReadOptions, PageOptions {
+  /** Only orders in this status, or in one of these. */
+  status?: OrderStatus | readonly OrderStatus[] | undefined;
+  /** Another name for `status`. */
   statuses?: readonly OrderStatus[] | undefined;
   /** Only orders that were created at or after this time, in milliseconds since 1970. */
   sinceMs?: number | undefined;
@@ -137,6 +110,10 @@ export interface UserStats {
   readonly currency?: string | undefined;
   /** The totals in each currency, sorted by it. Empty if no order names a currency. */
   readonly currencies?: CurrencyTotals[];
+  /** The sum of all refunds in `currency`, also of the refunded orders. Missing if the cluster does not know it yet. */
+  readonly totalRefunded?: string | undefined;
+  /** `spent` plus `totalRefunded`: the amounts before all refunds. */
+  readonly ordered?: string | undefined;
 }
 
 /** The totals of a user's orders in one currency. */
@@ -151,6 +128,10 @@ export interface CurrencyTotals {
   readonly credited: string;
   /** `spent` minus `credited`. */
   readonly net: string;
+  /** The sum of all refunds, also of the refunded orders. Missing if the cluster does not know it yet. */
+  readonly totalRefunded?: string | undefined;
+  /** `spent` plus `totalRefunded`. */
+  readonly ordered?: string | undefined;
 }
 
 /** The documents of a product. Each is `undefined` if the product has none. */
@@ -188,32 +169,34 @@ export class Orders {
   }
 
   /** Creates an order, or returns the one with this business key. Throws `AlreadyExists` if that has other content. */
-  async create(order: NewOrder<string | Decimal>, options?: CallOptions): Promise<PlacedOrder> {
+  async create(order: NewOrder<string | Decimal>, options?: OrderCallOptions): Promise<PlacedOrder> {
     return this.submit(orderMessage(order, []), options);
   }
 
   /** Like `create`, but the shop owes the amount to the user. The order has it as its `credit`. */
-  async createCreditNote(order: NewOrder<string | Decimal>, options?: CallOptions): Promise<PlacedOrder> {
+  async createCreditNote(order: NewOrder<string | Decimal>, options?: OrderCallOptions): Promise<PlacedOrder> {
     const { amount, ...rest } = orderMessage(order, []);
     return this.submit({ ...rest, credit: amount }, options);
   }
 
   /** Takes the stock, debits the balance, creates the order and puts its jobs. Throws `OutOfStock` or `LowBalance`. */
-  async checkout(checkout: Checkout<string | Decimal>, options?: CallOptions): Promise<PlacedOrder> {
+  async checkout(checkout: Checkout<string | Decimal>, options?: OrderCallOptions): Promise<PlacedOrder> {
     const request = {
       order: orderMessage(checkout, ["debit", "payWithinMs", "jobs"]),
       debit: check.optional(money, "debit", checkout.debit),
       payWithinMs: check.optional(check.ms, "payWithinMs", checkout.payWithinMs),
       jobs: check.list("jobs", checkout.jobs ?? []).map((job) => jobMessage(job, [])),
     };
+    const { user, currency } = checkout;
+    const balances = currency === undefined ? [user] : [user, `{${user}}/${currency}`];
     const written = [
-      ["user_balances", checkout.user] as const,
+      ...balances.map((balance) => ["user_balances", balance] as const),
       ...check.list("items", checkout.items).map(({ product }) => ["product_stock", product] as const),
     ];
     const forget = (): void => {
       for (const [table, key] of written) this.store.forget(table, key);
     };
-    const scope = narrow(this.scope, options, CALL);
+    const scope = orderScope(this.scope, options, CALL);
     // The stock of the first product coordinates the transaction, unless the node knows a better seller.
     const stocked = (request.order.items ?? []).filter(({ noStock }) => !noStock);
     const [first = ""] = stocked.map(({ productId }) => productId).sort();
@@ -233,46 +216,40 @@ export class Orders {
     return placed(response);
   }
 
-  /** Changes the status of an order, and returns the order. Throws `Conflict` if its status does not allow that. */
+  /**
+   * Changes the status of an order, and returns the order. Throws `Conflict`, with the current order in `order`, if its
+   * status does not allow that. A payment revives an order that has timed out, if its stock and its debit are still
+   * there. Any other cancelled order records the payment and throws: refund its `kept`.
+   */
   async transition(orderId: string, to: OrderStatus, options: TransitionOptions): Promise<Order> {
-    check.entries("the options with who", options);
-    const scope = narrow(this.scope, options, CHANGE);
-    const request = { ...changeMessage(orderId, options), to: statusNumber(to) };
-    const response = await this.call(scope, OrdersService.Transition, request, planOfChange(orderId));
-    return orderOf(required(response.order, "order"), response.version, false, response.repeated);
+    return transition(this.store.core, this.scope, orderId, to, options);
   }
 
   /**
-   * Moves an order to a status, a named step or another user, refunds a part of it, sets own fields, and puts jobs,
-   * together or not at all. Throws `Conflict` if the order does not allow the step or the refund.
+   * Moves an order to a status, a named step or another user, refunds money, takes items back, sets own fields, and
+   * puts jobs, together or not at all. Throws `Conflict`, with the current order in `order`, if the order refuses.
    */
   async update(orderId: string, options: UpdateOrderOptions): Promise<Order> {
-    check.entries("the options with who", options);
-    const scope = narrow(this.scope, options, [...CHANGE, "to", "refund", "fields", "toUser", "jobs"]);
-    if (options.refund !== undefined && typeof options.requestId !== "string")
-      throw new TypeError("a refund needs a requestId, such as the number of the return, so that a repeat is safe");
+    return update(this.store.core, this.scope, orderId, options);
+  }
 
-    const request = {
-      ...changeMessage(orderId, options),
-      to: check.optional(check.name, "to", options.to),
-      refund: check.optional(money, "refund", options.refund),
-      fields: fieldsJson(options.fields),
-      userId: check.optional(check.name, "toUser", options.toUser),
-      jobs: check.list("jobs", options.jobs ?? []).map((job) => jobMessage(job, ["name"])),
-    };
-    const response = await this.call(scope, OrdersService.UpdateOrder, request, planOfChange(orderId));
-    return orderOf(required(response.order, "order"), response.version, response.archived, response.repeated);
+  /**
+   * Rejects the refund of an order that is `refunding`, so that it gets its former status again. Throws `Conflict`,
+   * with the current order in `order`, if no refund is in progress.
+   */
+  async rejectRefund(orderId: string, options: RejectRefundOptions): Promise<Order> {
+    return rejectRefund(this.store.core, this.scope, orderId, options);
   }
 
   /** Returns the shop's named steps and restricted statuses, by name. */
-  async steps(options?: CallOptions): Promise<Record<string, StepRule>> {
-    const scope = narrow(this.scope, options, CALL);
+  async steps(options?: OrderCallOptions): Promise<Record<string, StepRule>> {
+    const scope = orderScope(this.scope, options, CALL);
     const response = await this.store.core.unary(scope, OrdersService.GetSteps, {}, { effect: "read" });
     return Object.fromEntries(response.steps.map((rule) => [rule.name, stepRuleOf(rule)]));
   }
 
   /** Replaces the shop's named steps, such as `{ packed: { status: "paid", after: ["paid"] } }`. */
-  async setSteps(steps: Readonly<Record<string, StepRule>>, options?: CallOptions): Promise<void> {
+  async setSteps(steps: Readonly<Record<string, StepRule>>, options?: OrderCallOptions): Promise<void> {
     check.entries("steps", steps);
     const rules = Object.entries(steps).map(([name, rule]) => {
       check.properties("a step", rule, ["status", "after", "endsTimeout", "returnsStock"]);
@@ -285,17 +262,17 @@ export class Orders {
       };
     });
 
-    const scope = narrow(this.scope, options, CALL);
+    const scope = orderScope(this.scope, options, CALL);
     await this.call(scope, OrdersService.SetSteps, { steps: rules }, { effect: "idempotent" });
   }
 
   /** Reads an order with its trace, live or archived. Returns `null` if there is none. */
-  async get(orderId: string, options?: LevelOptions): Promise<Order | null> {
+  async get(orderId: string, options?: OrderReadOptions): Promise<Order | null> {
     return this.read({ orderId: check.name("the id of an order", orderId) }, options, placeOfOrder(orderId));
   }
 
   /** Like `get`, but finds the order by its business key. */
-  async getByKey(key: string, options?: LevelOptions): Promise<Order | null> {
+  async getByKey(key: string, options?: OrderReadOptions): Promise<Order | null> {
     return this.read({ businessKey: check.name("key", key) }, options);
   }
 
@@ -322,16 +299,18 @@ export class Orders {
 
   /**
    * Lists the selected orders as they were at one moment, unsorted and including the archived ones. The iteration must
-   * end while the tables keep the history of that moment. Each page has a default timeout of 30 seconds.
+   * end while the tables keep the history of that moment. Each page has a default timeout of 30 seconds. A sync misses
+   * nothing if `changedSinceMs` is the greatest `changedMs` of its last complete export.
    */
   export(options?: ExportOrdersOptions): Pages<Order> {
     return exported(this.store.core, this.scope, options);
   }
 
   /**
-   * Removes the own fields and notes of a user's orders, and replaces the user's id with a random one. Amounts, items
-   * and business keys stay. It takes several calls, each with a default timeout of 30 seconds. After an error, call it
-   * again: the remaining orders then get another random id.
+   * Removes the notes and own fields of a user's orders, except the fields that `setUp` keeps. It replaces the user's
+   * id with a random one, and the business keys with digests. Throws `Conflict` if an order is open, or would lose a
+   * field before `keep` was set once. It takes several calls, each with a default timeout of 30 seconds. After an
+   * error, call it again: the remaining orders then get another random id.
    */
   async erase(userId: string, options?: EraseOptions): Promise<Erasure> {
     return erase(this.store.core, this.scope, userId, options);
@@ -339,10 +318,11 @@ export class Orders {
 
   /** Lists the orders of a user, newest first. */
   ofUser(userId: string, options?: ListOrdersOptions): Pages<Order> {
-    const scope = narrow(this.scope, options, [...LEVEL, ...PAGE, "statuses", "sinceMs", "untilMs"]);
+    const scope = orderScope(this.scope, options, [...LEVEL, ...PAGE, "status", "statuses", "sinceMs", "untilMs"]);
+    check.exclusive(options ?? {}, ["status", "statuses"]);
     const request = {
       userId: check.name("the id of a user", userId),
-      statuses: check.list("statuses", options?.statuses ?? []).map(statusNumber),
+      statuses: statusNumbers(options?.statuses ?? options?.status),
       sinceMs: check.optional(check.ms, "sinceMs", options?.sinceMs, 0),
       untilMs: check.optional(check.ms, "untilMs", options?.untilMs, 0),
       level: bounded(scope, scope.level),
@@ -356,15 +336,15 @@ export class Orders {
       );
       requireValid(listed.unreadable);
       return {
-        items: listed.orders.map(({ order, version }) => orderOf(required(order, "order"), version, false)),
+        items: listed.orders.map(({ order, version }) => listedOrderOf(required(order, "order"), version)),
         cursor: listed.pageToken,
       };
     });
   }
 
   /** Returns the number and the total amount of a user's orders, including the archived ones. */
-  async stats(userId: string, options?: LevelOptions & ArchiveOptions): Promise<UserStats> {
-    const scope = narrow(this.scope, options, [...LEVEL, "liveOnly", "withArchived"]);
+  async stats(userId: string, options?: OrderReadOptions & ArchiveOptions): Promise<UserStats> {
+    const scope = orderScope(this.scope, options, [...LEVEL, "liveOnly", "withArchived"]);
     const request = {
       userId: check.name("the id of a user", userId),
       level: bounded(scope, scope.level),
@@ -375,13 +355,13 @@ export class Orders {
     const stats = await this.call(scope, OrdersService.UserStats, request, { effect: "read", place });
 
     const { orders, spent, credited, net, firstMs, lastMs } = stats;
-    const currencies = stats.currencies.map((totals) => ({ ...totals, currency: totals.currency || undefined }));
-    return { orders, spent, credited, net, firstMs, lastMs, currency: stats.currency || undefined, currencies };
+    const currencies = stats.currencies.map((totals) => ({ ...totals, ...optionalTotals(totals) }));
+    return { orders, spent, credited, net, firstMs, lastMs, ...optionalTotals(stats), currencies };
   }
 
   /** Reads a product from the view that `setUp` creates with `products`. Returns `null` if there is none. */
-  async product(productId: string, options?: LevelOptions): Promise<Product | null> {
-    const scope = narrow(this.scope, options, LEVEL);
+  async product(productId: string, options?: OrderReadOptions): Promise<Product | null> {
+    const scope = orderScope(this.scope, options, LEVEL);
     const request = { productId: check.name("the id of a product", productId), level: bounded(scope, scope.level) };
     const place = { table: "products", slot: slotOfPartition(productId) };
     const answer = this.call(scope, OrdersService.GetProduct, request, { effect: "read", place });
@@ -400,8 +380,8 @@ export class Orders {
   }
 
   /** @internal */
-  private async submit(request: CreateOrderRequestInit, options: CallOptions | undefined): Promise<PlacedOrder> {
-    const scope = narrow(this.scope, options, CALL);
+  private async submit(request: CreateOrderRequestInit, options: OrderCallOptions | undefined): Promise<PlacedOrder> {
+    const scope = orderScope(this.scope, options, CALL);
     const place = { table: "orders", slot: slotOfPartition(request.userId ?? "") };
     const response = await this.call(scope, OrdersService.CreateOrder, request, { effect: "idempotent", place });
     return placed(response);
@@ -410,10 +390,10 @@ export class Orders {
   /** @internal */
   private async read(
     request: GetOrderRequestInit,
-    options: LevelOptions | undefined,
+    options: OrderReadOptions | undefined,
     place?: Place,
   ): Promise<Order | null> {
-    const scope = narrow(this.scope, options, LEVEL);
+    const scope = orderScope(this.scope, options, LEVEL);
     const asked = { ...request, level: bounded(scope, scope.level) };
     const answer = this.call(scope, OrdersService.GetOrder, asked, { effect: "read", place });
     const response = await answer.catch(nullIfUnknown);
@@ -431,33 +411,12 @@ export class Orders {
   }
 }
 
-function placeOfOrder(orderId: string): Place {
-  return { table: "orders", slot: slotOf(orderId) };
-}
+type OptionalTotal = "currency" | "totalRefunded" | "ordered";
 
-function changeMessage(orderId: string, options: TransitionOptions): Omit<TransitionRequestInit, "to"> {
-  return {
-    orderId: check.name("the id of an order", orderId),
-    who: check.name("who", options.who),
-    note: check.optional(check.text, "note", options.note),
-    ifVersion: "ifVersion" in options ? check.version("ifVersion", options.ifVersion) : undefined,
-    ifRevision: "ifRevision" in options ? check.count("ifRevision", options.ifRevision, 0) : undefined,
-    requestId: check.name("requestId", options.requestId ?? randomUUID()),
-  };
-}
-
-function jobMessage(job: UpdateJob, known: readonly string[]): UpdateJobInit {
-  check.properties("a job", job, ["queue", "body", "delayMs", ...known]);
-  return {
-    queue: check.name("the name of a queue", job.queue),
-    body: encodeValue("the body", job.body),
-    delayMs: check.optional(check.ms, "delayMs", job.delayMs, 0),
-    name: check.optional(check.name, "the name of a job", job.name),
-  };
-}
-
-function planOfChange(orderId: string): OrderPlan {
-  return { effect: "idempotent", place: placeOfOrder(orderId) };
+/** A message has an empty text in place of a missing one. */
+function optionalTotals(totals: Record<OptionalTotal, string>): Record<OptionalTotal, string | undefined> {
+  const { currency, totalRefunded, ordered } = totals;
+  return { currency: currency || undefined, totalRefunded: totalRefunded || undefined, ordered: ordered || undefined };
 }
 
 function placed({ order, version, archived, duplicate }: CreateOrderResponse): PlacedOrder {

@@ -8,20 +8,27 @@ import {
   OrdersService,
   type StoredOrder,
 } from "../generated/messages.js";
-import { CALL, type CallOptions, LEVEL, type LevelOptions, narrow, type Scope, TIMEOUT_MS } from "../options.js";
+import { CALL, LEVEL, type LevelOptions, narrow, type Scope, TIMEOUT_MS } from "../options.js";
 import { cursorBytes, PAGE, type PageOptions, Pages, pageSize } from "../pages.js";
 import { filterOf } from "../rows/scan.js";
 import { bounded } from "../rows/source-age.js";
 import type { FieldTest } from "../rows/writes.js";
 import type { Core } from "../transport/core.js";
-import { call, type OrderPlan, withLongTimeout } from "./calls.js";
-import { type Order, orderOf, type OrderStatus, statusNumber } from "./order.js";
+import {
+  BOOKS_LEVEL,
+  call,
+  type OrderCallOptions,
+  type OrderPlan,
+  type OrderReadOptions,
+  withLongTimeout,
+} from "./calls.js";
+import { type Order, orderOf, type OrderStatus, statusNumbers } from "./order.js";
 
 /** Maximum number of orders that a node returns in one page. */
 const PAGE_MAX = 500;
 /** The feature level from which all nodes know the step and the filter of a selection. */
 const FILTER_LEVEL = 6;
-const SELECTION = ["status", "sinceMs", "untilMs", "step", "filter", "withArchived"];
+const SELECTION = ["status", "sinceMs", "untilMs", "changedSinceMs", "step", "filter", "withArchived"];
 
 /** Selects orders. Without any of these options, it selects all of them. */
 export interface OrderSelection {
@@ -31,6 +38,8 @@ export interface OrderSelection {
   sinceMs?: number | undefined;
   /** Only orders that were created before this time. */
   untilMs?: number | undefined;
+  /** Only orders whose `changedMs` is at least this. */
+  changedSinceMs?: number | undefined;
   /** Only the orders of this user. `undefined` is refused. To name the end user of the call, use `Client.with`. */
   user?: string;
   /** Only orders that are at this named step. `undefined` is refused. */
@@ -48,7 +57,7 @@ export interface ArchiveOptions {
 }
 
 /** Options of `Orders.page`. */
-export interface OrderPageOptions extends OrderSelection, Omit<LevelOptions, "user"> {
+export interface OrderPageOptions extends OrderSelection, OrderReadOptions {
   /** Begins with the oldest order instead of the newest. */
   oldestFirst?: boolean | undefined;
   /** Also selects archived orders. */
@@ -60,7 +69,7 @@ export interface OrderPageOptions extends OrderSelection, Omit<LevelOptions, "us
 }
 
 /** Options of `Orders.all`. */
-export interface AllOrdersOptions extends OrderSelection, PageOptions, Omit<LevelOptions, "user"> {
+export interface AllOrdersOptions extends OrderSelection, PageOptions, OrderReadOptions {
   /** Begins with the oldest order instead of the newest. */
   oldestFirst?: boolean | undefined;
   /** Also selects archived orders. */
@@ -68,7 +77,7 @@ export interface AllOrdersOptions extends OrderSelection, PageOptions, Omit<Leve
 }
 
 /** Options of `Orders.count`. */
-export interface CountOrdersOptions extends OrderSelection, ArchiveOptions, Omit<CallOptions, "user"> {}
+export interface CountOrdersOptions extends OrderSelection, ArchiveOptions, OrderCallOptions {}
 
 /** Options of `Orders.export`. */
 export interface ExportOrdersOptions extends CountOrdersOptions {
@@ -159,14 +168,19 @@ function bulkScope(outer: Scope, options: CountOrdersOptions, known: readonly st
   return { ...scope, class: scope.class ?? "bulk" };
 }
 
-function readPlan(scope: Scope, { step, filter = [] }: OrderSelectionInit): OrderPlan {
+function readPlan(scope: Scope, selection: OrderSelectionInit): OrderPlan {
   return {
     effect: "read",
     // A node may scan for long. Half of the time remains for another node.
     attemptMs: (scope.timeoutMs ?? TIMEOUT_MS) / 2,
-    // A node that ignored the step or the filter would return too many orders.
-    needs: step !== undefined || filter.length > 0 ? { level: FILTER_LEVEL, feature: "step and filter" } : undefined,
+    needs: needsOf(selection),
   };
+}
+
+/** A node that ignored a part of the selection would return too many orders. */
+function needsOf({ changedSinceMs, step, filter = [] }: OrderSelectionInit): OrderPlan["needs"] {
+  if (changedSinceMs !== undefined) return { level: BOOKS_LEVEL, feature: "selections with changedSinceMs" };
+  return step !== undefined || filter.length > 0 ? { level: FILTER_LEVEL, feature: "step and filter" } : undefined;
 }
 
 /**
@@ -183,9 +197,10 @@ export function isLiveOnly(options: ArchiveOptions = {}): boolean {
 /** A user or step that is `undefined` is refused, because it would select the orders of all users or steps. */
 function selectionOf(options: OrderSelection, withArchived: boolean): OrderSelectionInit {
   return {
-    statuses: [options.status === undefined ? [] : options.status].flat().map(statusNumber),
+    statuses: statusNumbers(options.status),
     sinceMs: check.optional(check.ms, "sinceMs", options.sinceMs, 0),
     untilMs: check.optional(check.ms, "untilMs", options.untilMs, 0),
+    changedSinceMs: check.optional(check.ms, "changedSinceMs", options.changedSinceMs, 0),
     userId: "user" in options ? check.name("user", options.user) : undefined,
     step: "step" in options ? check.name("step", options.step) : undefined,
     filter: filterOf(options),

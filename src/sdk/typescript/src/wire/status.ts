@@ -24,6 +24,12 @@ const KINDS_BY_CODE = new Map<number, ErrorKind>([
 
 /** The errors that a node has sent. The client makes errors with the same reasons itself. */
 const answers = new WeakSet<TrivetError>();
+const subjects = new WeakMap<TrivetError, Buffer>();
+
+/** The encoded order that has refused a change, if the node has sent it with the error. */
+export function subjectOf(error: TrivetError): Buffer | undefined {
+  return subjects.get(error);
+}
 
 /** Whether a node has answered that it is starting, stopping or cut off. */
 export function isUnready(error: TrivetError): boolean {
@@ -35,8 +41,9 @@ export function isRefusedAsInvalid(error: TrivetError): boolean {
   return error.reason === "INVALID_REQUEST" && answers.has(error);
 }
 
-function answered(error: TrivetError): TrivetError {
+function answered(error: TrivetError, subject?: Buffer | string): TrivetError {
   answers.add(error);
+  if (Buffer.isBuffer(subject)) subjects.set(error, subject);
   return error;
 }
 
@@ -48,7 +55,8 @@ function kindOfCode(code: number, writes: boolean): ErrorKind {
 
 /** The error of a pipelined call. */
 export function errorOfFailure(failed: Failure, writes: boolean): TrivetError {
-  return answered(failure(failed.reason, failed.message, failed.retryAfterMs, kindOfCode(failed.code, writes)));
+  const error = failure(failed.reason, failed.message, failed.retryAfterMs, kindOfCode(failed.code, writes));
+  return answered(error, failed.subject);
 }
 
 /** The error of a call that was sent and got no answer from Trivet. */
@@ -67,7 +75,8 @@ export function errorOfStatus(status: StatusObject, address: string, writes: boo
       status.code === Code.UNIMPLEMENTED
         ? `${address} runs an older release that lacks this call: upgrade it`
         : status.details;
-    return answered(failure(reason, text, retryAfterMs, kindOfCode(status.code, writes)));
+    const [subject] = status.metadata.get("trivet-subject-bin");
+    return answered(failure(reason, text, retryAfterMs, kindOfCode(status.code, writes)), subject);
   }
   if (status.code === Code.DEADLINE_EXCEEDED)
     return unanswered("DEADLINE_EXCEEDED", `${address} did not answer in time`, writes);
