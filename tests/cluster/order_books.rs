@@ -211,7 +211,7 @@ fn changes(shop: &Region, since_ms: u64) -> BTreeMap<String, u64> {
     documents(shop, &format!("order export --changed-since {since_ms}")).iter().map(change).collect()
 }
 
-/// Compares the export, the count and the pages of the changes since a time with these ids, which are sorted by age.
+/// Compares the export, the count and the pages of the changes since a time with these ids.
 async fn assert_changed(shop: &Region, since_ms: u64, live: &[&str], archived: &[&str]) {
     let all = BTreeSet::from_iter(live.iter().chain(archived).map(|id| id.to_string()));
     assert_eq!(BTreeSet::from_iter(changes(shop, since_ms).into_keys()), all);
@@ -228,12 +228,14 @@ async fn assert_changed(shop: &Region, since_ms: u64, live: &[&str], archived: &
         let Some(token) = page.page_token else { break };
         params = params.at(token);
     }
-    assert_eq!(listed, live);
+    let mut by_age = Vec::from_iter(all);
+    by_age.sort_by_key(|id| id.parse::<u64>().expect("a number"));
+    assert_eq!(listed, by_age);
 
-    let with_archived = documents(shop, &format!("order list --changed-since {since_ms} --with-archived -o json"));
-    assert_eq!(with_archived.len(), all.len());
+    let live_only = documents(shop, &format!("order list --changed-since {since_ms} --live-only -o json"));
+    assert_eq!(live_only.len(), live.len());
     let of_user = documents(shop, &format!("order list u0 --changed-since {since_ms} -o json"));
-    assert_eq!(of_user.len(), live.iter().filter(|id| id.ends_with(['0', '2', '4', '6', '8'])).count());
+    assert_eq!(of_user.len(), by_age.iter().filter(|id| id.ends_with(['0', '2', '4', '6', '8'])).count());
 }
 
 #[tokio::test(flavor = "multi_thread")]
