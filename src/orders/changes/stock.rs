@@ -24,7 +24,7 @@ pub(crate) struct TakenStock {
     /// The key of the balance that pays the debit.
     #[serde(rename = "buyer")]
     pub(crate) balance: String,
-    debit: Amount,
+    pub(crate) debit: Amount,
 }
 
 impl TakenStock {

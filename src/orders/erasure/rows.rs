@@ -176,7 +176,11 @@ impl Erasure<'_> {
         let former: BTreeSet<String> = order.changes().into_iter().filter_map(|change| change.former_user_id).collect();
         for user_id in erased.ids.intersection(&former) {
             transaction = transaction.then(ORDER_KEYS, keys::moved(user_id, id), Action::Delete);
-            transaction = transaction.then(ORDER_KEYS, keys::balance_currency(user_id), Action::Delete);
+
+            // A former user with money left may be another person, whose balance must keep its currency.
+            if user_id == self.user_id || !self.shop.has_money_in_fixed_currency(user_id).await? {
+                transaction = transaction.then(ORDER_KEYS, keys::balance_currency(user_id), Action::Delete);
+            }
         }
         for user_id in erased.ids.iter().filter(|_| self.pass == Pass::Write) {
             transaction = record::noting(transaction, id, user_id, self)?;

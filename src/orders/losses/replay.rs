@@ -21,7 +21,7 @@ use trivet_client::queue::{DELAY_MAX, NewJob, Queue};
 use trivet_wire::orders::checks::{check_document_count, check_order_id};
 use trivet_wire::orders::own_fields::SERVICE_FIELDS;
 use trivet_wire::orders::tables::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, TIMEOUTS_TABLE};
-use trivet_wire::orders::{Change, Found, Order, PAY_WITHIN_DEFAULT, Replayed, Status, Step};
+use trivet_wire::orders::{Amount, Change, Found, Order, PAY_WITHIN_DEFAULT, Replayed, Status, Step};
 use trivet_wire::proto::orders::v1;
 
 use crate::changes::stock;
@@ -139,6 +139,10 @@ impl Replay<'_> {
         let now_ms = self.orders.now_ms();
         if let Some(taken) = TakenStock::held_by(&lost.order, &reservation) {
             transaction.operations.splice(..0, taken.taking());
+            if taken.debit != Amount::default() && reservation.balance_currency.is_none() {
+                let buyer = stock::buyer_of(&lost.order);
+                transaction = self.orders.plain_payer(&buyer, &lost.order.fields).await?.noted_in(transaction, &buyer);
+            }
 
             if *status == Status::AwaitingPayment {
                 transaction = self.orders.noting_taken(transaction, id, &taken)?;

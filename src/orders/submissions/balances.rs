@@ -3,10 +3,11 @@
 //! An order in euros pays from the row `{USER}/EUR`, if that exists. Otherwise the plain row `USER` pays. Its first debit with
 //! a currency is noted, and from then on it pays in no other one. In that currency, it also pays what the other row cannot.
 
-use trivet_base::types::{Error, Level, Result, Test, Transaction, Versioned};
+use trivet_base::text;
+use trivet_base::types::{Error, Level, Reason, Result, Test, Transaction, Versioned};
 use trivet_wire::orders::own_fields::{CURRENCY_FIELD, is_currency};
 use trivet_wire::orders::tables::{ORDER_KEYS, USER_BALANCES};
-use trivet_wire::orders::{Amount, Checkout};
+use trivet_wire::orders::{Amount, Checkout, OwnFields};
 
 use crate::Shop;
 use crate::rows::{document, keys};
@@ -33,7 +34,41 @@ impl Payer {
     }
 }
 
+/// A balance that is no number pays nothing.
+fn hundredths_in(balance: &Versioned) -> u64 {
+    std::str::from_utf8(&balance.value).ok().and_then(|text| text.parse().ok()).unwrap_or(0)
+}
+
 impl Shop {
+    /// Whether the plain balance of a user has a currency, and money in it.
+    pub(crate) async fn has_money_in_fixed_currency(&self, user_id: &str) -> Result<bool> {
+        if self.row(ORDER_KEYS, keys::balance_currency(user_id)).await?.is_none() {
+            return Ok(false);
+        }
+        Ok(self.row(USER_BALANCES, keys::balance(user_id, None)).await?.is_some_and(|row| hundredths_in(&row) > 0))
+    }
+
+    /// The payer of a debit that another cluster has taken from the plain balance. Fails if that has another currency here.
+    pub(crate) async fn plain_payer(&self, user_id: &str, fields: &OwnFields) -> Result<Payer> {
+        let Some(currency) = self.currency_of_debit(fields) else { return Ok(Payer::default()) };
+        match self.row(ORDER_KEYS, keys::balance_currency(user_id)).await? {
+            None => Ok(Payer { currency: None, first_currency: Some(currency.to_owned()) }),
+            Some(noted) if noted.value == currency => Ok(Payer::default()),
+            Some(noted) => {
+                let text =
+                    format!("its debit is in {currency}, but its balance now pays in {}", text::show(&noted.value));
+                Err(Error::new(Reason::PreconditionFailed, text))
+            }
+        }
+    }
+
+    /// `None` also while nodes of the previous release serve, because they return each debit to the plain balance.
+    fn currency_of_debit<'a>(&self, fields: &'a OwnFields) -> Option<&'a str> {
+        let tables = self.tables();
+        let has_books = tables.is_marked && tables.directory.level().level >= Level::ORDER_BOOKS;
+        Some(fields.get(CURRENCY_FIELD).filter(|_| has_books)?.trim_matches('"'))
+    }
+
     pub(crate) async fn payer_of(&self, checkout: &Checkout) -> Result<Payer> {
         let user_id = &checkout.order.submission.user_id;
         if checkout.debit == Amount::default() {
@@ -45,21 +80,13 @@ impl Shop {
             return Err(Error::invalid("the user id is the key of another user's balance: use another id"));
         }
 
-        // Nodes of the previous release return each debit to the plain balance.
-        let tables = self.tables();
-        let has_books = tables.is_marked && tables.directory.level().level >= Level::ORDER_BOOKS;
-        let Some(json) = checkout.fields.get(CURRENCY_FIELD).filter(|_| has_books) else { return Ok(Payer::default()) };
-        let currency = json.trim_matches('"');
-
+        let Some(currency) = self.currency_of_debit(&checkout.fields) else { return Ok(Payer::default()) };
         let own = self.row(USER_BALANCES, keys::balance(user_id, Some(currency)));
         let (own, noted) = futures::try_join!(own, self.row(ORDER_KEYS, keys::balance_currency(user_id)))?;
-        let covers = |row: &Versioned| {
-            let balance = std::str::from_utf8(&row.value).ok().and_then(|text| text.parse::<u64>().ok());
-            balance.is_some_and(|balance| balance >= checkout.debit.hundredths())
-        };
+        let is_covered = own.as_ref().is_some_and(|row| hundredths_in(row) >= checkout.debit.hundredths());
         Ok(match noted {
             None if own.is_none() => Payer { currency: None, first_currency: Some(currency.to_owned()) },
-            Some(noted) if !own.as_ref().is_some_and(covers) && noted.value == currency => Payer::default(),
+            Some(noted) if !is_covered && noted.value == currency => Payer::default(),
             _ => Payer { currency: Some(currency.to_owned()), first_currency: None },
         })
     }

@@ -68,3 +68,14 @@ async fn no_user_id_can_name_the_balance_of_another_user() {
     other.order.submission.user_id = "{42}/EUR".to_owned();
     refused(store.checkout(&other).await, Reason::InvalidRequest);
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_balance_of_a_giver_keeps_its_currency_when_the_receiver_is_erased() {
+    let store = Store::shop([9, 0, 5_000]).await;
+    let id = ordered(store.checkout(&cart("gift", "EUR")).await).found.order.order_id;
+    store.update(&Update::new(&id, "give", "shop").for_user("receiver")).await.expect("moved");
+    store.lead(&id, &["paid", "shipped", "completed"]).await;
+
+    store.erase(EraseParams::of("receiver")).await.expect("erased");
+    assert_eq!(store.checkout(&cart("dollars", "USD")).await, Ok(CheckedOut::BalanceTooLow { available: 0 }));
+}

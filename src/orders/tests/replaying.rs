@@ -356,3 +356,27 @@ async fn a_replay_brings_back_no_user_that_was_erased_after_a_timeout() {
     assert_eq!((new.found(&id).await.order, new.counts()), (old.found(&id).await.order, old.counts()));
     assert_eq!(new.rows_with("ana"), []);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_replay_lets_no_balance_pay_in_two_currencies() {
+    let cart = |currency| Checkout {
+        fields: OwnFields::default().with_currency(currency),
+        ..checkout(currency, currency, &[("a", 1)])
+    };
+    for is_replayed_first in [true, false] {
+        let mut promotion = Promotion::of(Store::shop([9, 0, 5_000]).await).await;
+        ordered(promotion.old.checkout(&cart("EUR")).await);
+        promotion.lose().await;
+        let (losses, new) = (promotion.losses(), &promotion.new);
+
+        if is_replayed_first {
+            assert_eq!(replay(new, &losses, false).await, Ok(vec![Replayed::Created]));
+            assert_eq!(new.checkout(&cart("USD")).await, Ok(CheckedOut::BalanceTooLow { available: 0 }));
+        } else {
+            ordered(new.checkout(&cart("USD")).await);
+            let results = replay(new, &losses, false).await.expect("answered");
+            assert!(matches!(&results[..], [Replayed::Refused(why)] if why.contains("now pays in USD")), "{results:?}");
+        }
+        assert_eq!(new.counts(), [8, 0, 3_750]);
+    }
+}
