@@ -53,7 +53,7 @@ export function orders(loaded, state, change) {
   const heading = h('div.tools', {}, title('Orders', 'Newest first. Archived orders are found by their id or business key.'), reloadButton());
   if (loaded.isMissing) return [heading, notSetUp()];
 
-  const { params, search, page, matches, counter } = loaded;
+  const { params, page, matches, counter } = loaded;
   const failures = [...matches, page, counter].map(({ failure }) => failure).filter(Boolean);
   const distinct = new Map(failures.map((failure) => [failure.message, failure]));
   // An order that was found needs no note that no user has its id.
