@@ -60,8 +60,11 @@ test("bad documents and another definition of a view are reported", async (t) =>
 
   await sales.delete("s-1");
   await until(async () => !(await remote.describeView(definition.name)).documents?.unfit.length);
-  await remote.createView(JSON.stringify(definition), { existOk: true });
-  equal(warnings.join(), "");
+  // The view counts its omissions anew only when it has caught up.
+  await until(async () => {
+    await remote.createView(JSON.stringify(definition), { existOk: true });
+    return warnings.splice(0).length === 0;
+  });
   const changed = { ...definition, sources: [{ ...source, where: "doc.paid" }] };
   await rejects(remote.createView(changed, { existOk: true }), { name: "AlreadyExists", message: /where/ });
   await rejects(remote.createView(definition, { existOk: true, historyMs: 2 * HOUR_MS }), { message: /historyMs/ });
