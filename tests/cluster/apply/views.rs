@@ -78,11 +78,22 @@ async fn a_file_leaves_the_views_of_orders_to_the_order_service() {
     let exported = run(&cluster, "apply --export").ok();
     serves(&cluster, &exported).await;
 
-    // The totals had no credit notes and no groups in the files that 0.4.0 exported.
-    let credit = r#", trivet_credit = "sum(trivet_credit)""#;
-    let groups = r#"group_by = ["trivet_currency"]"#;
-    assert!(exported.contains(credit) && exported.contains(groups), "{exported}");
-    let earlier = exported.replacen(credit, "", 1).replacen(groups, "", 1);
+    // The totals had no credit notes, no refunds and no groups in the files that 0.4.0 exported.
+    let (others, totals) = exported.split_once("[views.user_stats]").expect("the totals");
+    let line_of = |field| totals.lines().find(|line| line.starts_with(field)).expect("a field");
+    let (sources, aggregates) = (line_of("sources"), line_of("aggregates"));
+    let credit =
+        aggregates.split_once(", trivet_credit = ").expect("a sum of the credit notes").1.trim_end_matches(" }");
+
+    let filter = "doc.status != 'cancelled' && doc.status != 'refunded'";
+    let sums = r#"orders = "count", spent = "sum(amount)", first = "min(created_ms)", last = "max(created_ms)""#;
+    let totals = totals
+        .replace(
+            sources,
+            &format!(r#"sources = [{{ table = "orders", where = "{filter}", partition_by = "user_id" }}]"#),
+        )
+        .replace(aggregates, &format!("aggregates = {{ {sums} }}"));
+    let earlier = format!("{others}[views.user_stats]{totals}");
     apply(&cluster, &earlier, "--check --prune").ok();
 
     let extended = earlier.replace(r#"orders = "count""#, r#"orders = "count", largest = "max(amount)""#);
