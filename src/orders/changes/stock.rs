@@ -81,7 +81,7 @@ fn adding(table: &str, key: &str, delta: i64) -> Option<(String, Operation)> {
     (delta != 0).then(|| (table.to_owned(), Operation { key: key.to_owned().into(), action }))
 }
 
-/// The user who has placed an order, and whose balance has paid its debit.
+/// The first user of an order. The debit came from the balance of this user.
 pub fn buyer_of(order: &Order) -> String {
     order.changes().into_iter().find_map(|change| change.former_user_id).unwrap_or_else(|| order.user_id.clone())
 }
@@ -141,8 +141,8 @@ impl Shop {
         before: &Order,
         after: &Order,
     ) -> Result<Transaction> {
-        // Whoever finds this row of a cancelled order returns the stock. That of a paid order can wait for the upgrade or the
-        // timeout, so that a payment writes only one row.
+        // A timeout that found this row of a cancelled order would return the stock again. The row of a paid order can wait for
+        // the upgrade or the timeout, so that a payment writes only one row.
         let ends_wait = before.status == Status::AwaitingPayment && after.status != Status::AwaitingPayment;
         if ends_wait && (after.status == Status::Cancelled || !self.tables().is_marked) {
             transaction = transaction.then(ORDERS, previous::taken_key(&after.order_id), Action::Delete);

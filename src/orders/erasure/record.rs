@@ -6,7 +6,7 @@ use futures::future::try_join_all;
 use serde::{Deserialize, Serialize};
 use trivet_base::types::{Answer, ERASURES_TABLE, Error, Result, Row, ScanRequest, Transaction};
 use trivet_wire::admin::NewTable;
-use trivet_wire::orders::tables::{ORDER_KEYS, ORDERS};
+use trivet_wire::orders::tables::ORDERS;
 use trivet_wire::orders::{EraseParams, Erased};
 
 use super::fields::KeptFields;
@@ -60,7 +60,7 @@ impl Shop {
 
         let shop = &self.continuing();
         let tables = self.newest_tables().await?;
-        if token.is_none() && !params.dry_run && tables.has_shop() {
+        if token.is_none() && !params.dry_run && tables.is_marked {
             shop.note_rewind().await?;
         }
         if !tables.has(ERASURES_TABLE) {
@@ -92,9 +92,6 @@ impl Shop {
 
         let RecordedErasure { new_user_id, kept } =
             document::decode(ERASURES_TABLE, recorded.value.as_deref().unwrap_or_default())?;
-        if pass == Pass::Repeat {
-            self.table(ORDER_KEYS).delete(keys::balance_currency(user_id)).await?;
-        }
         Erasure { shop: self, user_id, new_user_id: &new_user_id, kept: Some(&kept), pass }.erase_order(order_id).await
     }
 }

@@ -116,7 +116,7 @@ impl Erasure<'_> {
 
     /// An order without the user. If it belongs to the user, it also loses its own fields and notes.
     fn erased(&self, order: &Order) -> Result<ErasedOrder> {
-        // The guest who has placed an order of the user is the same person.
+        // A former user of the order is often the same person, as a guest. So the order loses those ids too.
         let belongs_to_user = order.user_id == self.user_id;
         let ids = if belongs_to_user { users_of(order) } else { BTreeSet::from([self.user_id.to_owned()]) };
         let mut next = order.clone();
@@ -176,11 +176,6 @@ impl Erasure<'_> {
         let former: BTreeSet<String> = order.changes().into_iter().filter_map(|change| change.former_user_id).collect();
         for user_id in erased.ids.intersection(&former) {
             transaction = transaction.then(ORDER_KEYS, keys::moved(user_id, id), Action::Delete);
-
-            // A former user with money left may be another person, whose balance must keep its currency.
-            if user_id == self.user_id || !self.shop.has_money_in_fixed_currency(user_id).await? {
-                transaction = transaction.then(ORDER_KEYS, keys::balance_currency(user_id), Action::Delete);
-            }
         }
         for user_id in erased.ids.iter().filter(|_| self.pass == Pass::Write) {
             transaction = record::noting(transaction, id, user_id, self)?;

@@ -1,8 +1,11 @@
 //! The keys of the rows. Ids in them are percent-encoded, so their braces and slashes have no special meaning.
 
 use bytes::Bytes;
+use trivet_base::keyspace::{ending_in_slot, slot};
 use trivet_base::types::percent_encoded;
 use trivet_wire::orders::ids;
+
+use super::reservation::digest_of;
 
 pub use trivet_wire::orders::ids::reservation;
 
@@ -57,7 +60,11 @@ pub fn balance(user_id: &str, currency: Option<&str>) -> String {
     currency.map_or_else(|| user_id.to_owned(), |currency| format!("{{{user_id}}}/{currency}"))
 }
 
-/// The key of the row that names the currency in which a user's plain balance pays.
+/// The key of the row that names the currency in which a user's plain balance pays. It lies in the slot of that balance.
+///
+/// An erasure leaves the balance, so this row must stay too. That is why it has only a digest of the user's id.
 pub fn balance_currency(user_id: &str) -> Bytes {
-    format!("{{{}}}/balance_currency", percent_encoded(user_id.as_bytes())).into()
+    let mut key = format!("currency/{}", digest_of(&[user_id]));
+    key.extend(ending_in_slot(key.as_bytes(), slot(balance(user_id, None).as_bytes())));
+    key.into()
 }

@@ -7,7 +7,7 @@
 //! | `order_keys` | `key/BUSINESS KEY` | the order's id, and a digest of its submission (`reservation`) |
 //! | `order_keys` | `request/REQUEST ID` | for a week: a digest of the submission under this request id |
 //! | `order_keys` | `{USER}/moved/ORDER ID` | empty: the order has moved from this user to another one |
-//! | `order_keys` | `{USER}/balance_currency` | the currency in which the user's plain balance has paid (`submissions::balances`) |
+//! | `order_keys` | `currency/DIGEST` | the currency in which a user's plain balance has paid (`submissions::balances`) |
 //! | `order_keys` | `shop/steps`, `shop/timeouts_off`, `shop/kept_fields`, `shop/rewound_ms`, `shop/format` | the settings of the shop |
 //! | `product_stock`, `user_balances` | product id; user id or `{USER}/CURRENCY` | a decimal integer: pieces, or hundredths |
 //! | `trivet.erasures` | `ORDER ID/DIGEST` | that a user was erased from this order (`erasure::record`) |

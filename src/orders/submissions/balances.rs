@@ -40,14 +40,6 @@ fn hundredths_in(balance: &Versioned) -> u64 {
 }
 
 impl Shop {
-    /// Whether the plain balance of a user has a currency, and money in it.
-    pub(crate) async fn has_money_in_fixed_currency(&self, user_id: &str) -> Result<bool> {
-        if self.row(ORDER_KEYS, keys::balance_currency(user_id)).await?.is_none() {
-            return Ok(false);
-        }
-        Ok(self.row(USER_BALANCES, keys::balance(user_id, None)).await?.is_some_and(|row| hundredths_in(&row) > 0))
-    }
-
     /// The payer of a debit that another cluster has taken from the plain balance. Fails if that has another currency here.
     pub(crate) async fn plain_payer(&self, user_id: &str, fields: &OwnFields) -> Result<Payer> {
         let Some(currency) = self.currency_of_debit(fields) else { return Ok(Payer::default()) };

@@ -75,7 +75,12 @@ async fn the_balance_of_a_giver_keeps_its_currency_when_the_receiver_is_erased()
     let id = ordered(store.checkout(&cart("gift", "EUR")).await).found.order.order_id;
     store.update(&Update::new(&id, "give", "shop").for_user("receiver")).await.expect("moved");
     store.lead(&id, &["paid", "shipped", "completed"]).await;
+    let backup = store.backup();
 
     store.erase(EraseParams::of("receiver")).await.expect("erased");
+    assert_eq!(store.checkout(&cart("dollars", "USD")).await, Ok(CheckedOut::BalanceTooLow { available: 0 }));
+
+    store.restore(&backup);
+    assert_eq!(store.erase(EraseParams::again()).await.expect("repeated").order_ids, [id]);
     assert_eq!(store.checkout(&cart("dollars", "USD")).await, Ok(CheckedOut::BalanceTooLow { available: 0 }));
 }
