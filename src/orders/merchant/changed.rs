@@ -5,10 +5,12 @@
 //! it only moves to later times, so it names every selected order, and perhaps some that have changed since.
 //!
 //! A restore or a rollback also removes orders, and restored rows are older than the last writes that they replace. So a sync
-//! from before it is refused, and all orders count as changed at that time.
+//! from before it is refused, and all orders count as changed at that time. The same holds for a recovery from a lost quorum,
+//! and when a mirror takes over.
 
 use futures::future::try_join_all;
-use trivet_base::types::{Answer, Error, Lookup, Reason, Result, ScanRequest};
+use trivet_base::catalog::Directory;
+use trivet_base::types::{Answer, Error, Lookup, MirrorRole, Reason, Result, ScanRequest};
 use trivet_wire::orders::tables::{INDEX_BY_CHANGE, ORDER_KEYS, ORDERS, ORDERS_ARCHIVE};
 
 use super::index::{PARTS, TIME_MS_MAX};
@@ -18,6 +20,15 @@ use crate::{Shop, setup_hint};
 
 /// Maximum number of rows that a search reads of one partition. With more changes, a scan of the tables is cheaper.
 const ROWS_MAX: usize = 4_096;
+
+/// When the cluster last lost writes, or began to have those of another cluster, under other times. Zero if it never has.
+fn own_history_since_ms(directory: &Directory) -> u64 {
+    let floor = directory.write_floor();
+    let taken_over_ms = floor.requests_from_ms.max(floor.versions_after.millis());
+    let copies_since_ms = directory.mirror().filter(|row| row.role == MirrorRole::Mirror).map_or(0, |row| row.since_ms);
+    let recovered_ms = directory.recovery().map_or(0, |recovery| recovery.made_ms);
+    taken_over_ms.max(copies_since_ms).max(recovered_ms)
+}
 
 impl Shop {
     /// Notes that the orders have gone back in time, at a time after every change that a sync can have seen.
@@ -30,12 +41,14 @@ impl Shop {
     ///
     /// Errors: `CURSOR_TRIMMED` if a sync continues from an earlier one.
     pub(crate) async fn earliest_change_ms(&self, since_ms: u64) -> Result<u64> {
-        let Some(row) = self.row(ORDER_KEYS, keys::REWOUND).await.map_err(setup_hint)? else { return Ok(0) };
-        let rewound_ms: u64 = document::decode(ORDER_KEYS, &row.value)?;
+        let noted = self.row(ORDER_KEYS, keys::REWOUND).await.map_err(setup_hint)?;
+        let noted_ms = noted.map_or(Ok(0), |row| document::decode(ORDER_KEYS, &row.value))?;
+        let rewound_ms = noted_ms.max(own_history_since_ms(&self.newest_tables().await?.directory));
+
         if (1..rewound_ms).contains(&since_ms) {
             let text = format!(
-                "a restore or a rollback has replaced the orders at {rewound_ms} ms: select the changes since 0, and drop \
-                 from your copy the orders that this lacks"
+                "a restore, rollback, recovery or takeover has replaced the orders at {rewound_ms} ms: select the changes \
+                 since 0, and drop from your copy the orders that this lacks"
             );
             return Err(Error::new(Reason::CursorTrimmed, text));
         }

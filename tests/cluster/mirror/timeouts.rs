@@ -33,6 +33,18 @@ fn stock(region: &Region) -> String {
 }
 
 /// Runs the timeouts until one has cancelled this order.
+/// The time from which a sync of changed orders continues.
+fn synced_until(region: &Region) -> u64 {
+    let changed_ms = |line: &str| serde_json::from_str::<serde_json::Value>(line).ok()?["trivet_changed_ms"].as_u64();
+    region.run("order export --changed-since 0").ok().lines().filter_map(changed_ms).max().expect("an order")
+}
+
+fn assert_sync_begins_again(region: &Region, since_ms: u64) {
+    let refused = region.run(&format!("order export --changed-since {since_ms}"));
+    assert!(refused.code != 0 && refused.said().contains("CURSOR_TRIMMED"), "{refused:?}");
+    region.run(&format!("order export --changed-since {}", synced_until(region))).ok();
+}
+
 async fn expire(region: &Region, id: &str) {
     eventually("the order is cancelled", || async {
         region.run("order expire --once").ok();
@@ -73,8 +85,10 @@ async fn a_promotion_holds_the_timeouts_and_a_replay_brings_back_payments_and_st
     pay(east, &paid);
     let [sold, open] = ["sold", "open"].map(|cart| buy(east, cart));
     pay(east, &sold);
+    let since_ms = synced_until(east);
     east.kill();
     let promoted = west.run("mirror promote --accept-loss").ok();
+    assert_sync_begins_again(west, since_ms);
     assert_held(west, &paid, "later").await;
     assert!(promoted.contains("order expire --release"), "{promoted}");
     await_problem(west, true).await;
@@ -234,6 +248,7 @@ async fn the_nodes_of_a_restored_cluster_run_only_new_timeouts_and_a_drill_passe
     let place = east.cluster.root().join("place").display().to_string();
     east.run(&format!("backup {place}")).ok();
     west.run(&format!("restore {place}")).ok();
+    assert_sync_begins_again(west, synced_until(east));
     west.run("order expire --on-nodes on").ok();
 
     let later = buy(west, "later");
@@ -266,7 +281,9 @@ async fn a_recovery_from_a_lost_quorum_holds_the_timeouts_once() {
     })
     .await;
 
+    let since_ms = synced_until(&shop);
     shop.recover();
+    assert_sync_begins_again(&shop, since_ms);
     assert_held(&shop, &id, "later").await;
     await_problem(&shop, true).await;
     shop.run("order expire --release").ok();
