@@ -56,7 +56,7 @@ impl<'a> Buyer<'a> {
             request_id: request_id(),
             ..Default::default()
         };
-        Ok(self.connection.transition(request).await?)
+        Ok(self.connection.pay(request).await?)
     }
 
     /// Lists the user's latest orders.

@@ -1,9 +1,11 @@
 //! `trivet bench job`: the main job of a shop, through the gRPC order service.
 //!
-//! `buyer` makes and checks the calls for one order, and `service` sends them. This file runs the buyers.
+//! `buyer` makes and checks the calls for one order, and `service` sends them, or hands them to the `library`.
+//! This file runs the buyers.
 
 mod buyer;
 mod codec;
+mod library;
 mod report;
 mod service;
 
@@ -14,6 +16,7 @@ use bytes::Bytes;
 use futures::future::{try_join, try_join_all};
 use futures::{StreamExt, TryStreamExt};
 use trivet_base::runtime::{Clock, Instant, random_u64, sleep_until};
+use trivet_client::orders::Orders;
 use trivet_client::orders::schema::PRODUCT_STOCK;
 
 use self::buyer::{Buyer, HOT_PRODUCT};
@@ -49,6 +52,9 @@ pub struct Args {
     /// Measure only this call instead of the job
     #[arg(long, value_name = "CALL", value_enum)]
     only: Option<OrderCall>,
+    /// Call through the Rust library, on its pipelined streams, instead of with unary gRPC calls
+    #[arg(long)]
+    library: bool,
     /// Number of jobs or calls
     #[arg(long, value_name = "N", default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(1..=OPS_MAX))]
     ops: u64,
@@ -112,7 +118,7 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
     let unpaid: Vec<&str> = unpaid.split_whitespace().collect();
 
     let addresses = global.endpoints.iter().filter(|address| !address.is_empty());
-    let connections = OrderConnection::open_all(addresses.collect(), global).await?;
+    let mut connections = OrderConnection::open_all(addresses.collect(), global).await?;
     if connections.is_empty() {
         return Err(Stop::usage("--endpoints is empty: name at least one node"));
     }
@@ -121,6 +127,11 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
     }
     if args.only == Some(OrderCall::Checkout) {
         global.connect().await?.table(PRODUCT_STOCK).increment(HOT_PRODUCT, args.ops as i64).await?;
+    }
+
+    if args.library {
+        let orders = Orders::new(global.connect().await?);
+        connections.iter_mut().for_each(|connection| connection.library = Some(orders.clone()));
     }
 
     let report = measure(args, &connections, &unpaid, global).await?;

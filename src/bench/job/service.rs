@@ -21,6 +21,7 @@ use trivet_base::keyspace::Layout;
 use trivet_base::runtime::{Clock, Instant};
 use trivet_base::types::{NodeId, Result, percent_encoded};
 use trivet_client::Admin;
+use trivet_client::orders::Orders;
 use trivet_client::orders::schema::{ORDERS, ORDERS_BY_USER, PRODUCT_STOCK, USER_STATS};
 use trivet_wire::admin::{ShardDetails, Topology};
 use trivet_wire::channel::why_not;
@@ -31,6 +32,7 @@ use trivet_wire::proto::v1::{Header, Role};
 use trivet_wire::{CLASS_HEADER, Channel, USER_HEADER, error_of_status};
 
 use super::codec::BytesCodec;
+use super::library;
 use crate::retry::retry_during_outage;
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
@@ -60,8 +62,9 @@ pub struct OrderSummary {
 /// The common part of `CreateOrderResponse` and `CheckoutResponse`.
 #[derive(Clone, PartialEq, Message)]
 pub struct SubmittedOrder {
+    /// Names the replica that has answered.
     #[prost(message, optional, tag = "1")]
-    header: Option<Header>,
+    pub header: Option<Header>,
     /// Absent if a checkout was refused.
     #[prost(message, optional, tag = "2")]
     pub order: Option<OrderSummary>,
@@ -160,6 +163,8 @@ pub struct OrderConnection {
     channel: Channel,
     /// `None` with a single endpoint.
     routes: Option<Rc<LeaderRoutes>>,
+    /// If set, the calls of the job go through this library instead.
+    pub library: Option<Orders>,
     metadata: MetadataMap,
     deadline: Duration,
     failures: RefCell<BTreeMap<&'static str, u64>>,
@@ -206,11 +211,21 @@ impl OrderConnection {
             message: format!("{address} {}. Name only running nodes in --endpoints", why_not(&*error)),
         })?;
 
-        Ok(OrderConnection { channel, routes: None, metadata, deadline: global.deadline, failures: RefCell::default() })
+        Ok(OrderConnection {
+            channel,
+            routes: None,
+            library: None,
+            metadata,
+            deadline: global.deadline,
+            failures: RefCell::default(),
+        })
     }
 
     /// Creates an order without touching the stock.
     pub async fn create(&self, order: CreateOrderRequest) -> Result<SubmittedOrder> {
+        if let Some(orders) = &self.library {
+            return library::create(orders, order).await;
+        }
         let place = || CallPlace::beside_user(ORDERS, &order.user_id);
         self.call(CREATE, place, &order, |answer: &SubmittedOrder| answer.header).await
     }
@@ -220,17 +235,27 @@ impl OrderConnection {
         let first = order.items.iter().map(|item| &item.product_id).min();
         let place = CallPlace { table: PRODUCT_STOCK, key: first.cloned().unwrap_or_default() };
         let request = CheckoutRequest { order: Some(order), ..Default::default() };
+        if let Some(orders) = &self.library {
+            return library::check_out(orders, request).await;
+        }
         self.call(CHECKOUT, || place, &request, |answer: &SubmittedOrder| answer.header).await
     }
 
-    /// Changes the status of an order.
-    pub async fn transition(&self, request: TransitionRequest) -> Result<()> {
+    /// Pays an order.
+    pub async fn pay(&self, request: TransitionRequest) -> Result<()> {
+        if let Some(orders) = &self.library {
+            return library::pay(orders, request).await;
+        }
         let place = || CallPlace { table: ORDERS, key: request.order_id.clone() };
         self.call(TRANSITION, place, &request, |answer: &HeaderOnly| answer.header).await.map(drop)
     }
 
     /// Reads the latest orders of a user, linearizably.
     pub async fn latest(&self, user: &str, count: usize) -> Result<Vec<OrderSummary>> {
+        if let Some(orders) = &self.library {
+            return library::latest(orders, user, count).await;
+        }
+
         let mut orders = Vec::with_capacity(count);
         let mut next = Some(Bytes::new());
         while let Some(page_token) = next {
