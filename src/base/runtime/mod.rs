@@ -46,7 +46,8 @@ pub use secrets::{cryptography, secret_bytes};
 pub use seen::SEEN_AHEAD_MAX_MS;
 pub use stopwatch::{Stopwatch, Wait, waiting};
 pub use tasks::{
-    Task, block_in_place, random_u64, sleep, sleep_until, spawn, spawn_blocking, timeout, timeout_at, yield_now,
+    Task, block_in_place, random_u64, sleep, sleep_until, spawn, spawn_blocking, timeout, timeout_at, yield_if_busy,
+    yield_now,
 };
 pub use timekeeper::{Timekeeper, lead_of};
 pub use tokio::time::Instant;

@@ -83,6 +83,11 @@ pub async fn yield_now() {
     tokio::task::yield_now().await;
 }
 
+/// Lets other tasks run if this one has done many steps without waiting. Otherwise it costs no turn of the scheduler.
+pub async fn yield_if_busy() {
+    tokio::task::coop::consume_budget().await;
+}
+
 /// The future's output, or `None` if it takes longer than `duration`, counted from this call.
 ///
 /// This is not an `async fn`, because the compiler would reserve memory for `future` twice.

@@ -56,7 +56,9 @@ enum LastScan {
 
 /// Whether a request for the table of a queue only reads or writes the announcements of its priorities.
 pub fn is_announcement(request: &Request) -> bool {
-    let is_row = |key: &Bytes| Lane::all_from(0).any(|lane| *key == lane.key("priorities", ""));
+    let is_row = |key: &Bytes| {
+        key.starts_with(b"priorities/") && Lane::all_from(0).any(|lane| *key == lane.key("priorities", ""))
+    };
     match request {
         Request::Read(read) => read.keys.iter().all(is_row),
         Request::Write(write) => {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use trivet_base::catalog::Directory;
-use trivet_base::runtime::{Clock, Instant, yield_now};
+use trivet_base::runtime::{Clock, Instant, yield_if_busy};
 use trivet_base::types::{Rank, Request, Response, Result, TraceParent};
 use trivet_wire::Channel;
 
@@ -90,8 +90,8 @@ impl Core {
         origin: &CallOrigin,
         deadline: Instant,
     ) -> Result<Response> {
-        // A local call can complete without waiting. Yield first, so that a loop of such calls cannot starve the runtime.
-        yield_now().await;
+        // A local call can complete without waiting. A loop of such calls must not starve the runtime.
+        yield_if_busy().await;
 
         let call = OwnCall {
             table,
