@@ -31,6 +31,7 @@ class OrderLoad:
     call: str
     share: float = 1  # of --job-orders
     callers: int = CALLERS
+    library: bool = False
 
     def operations(self, orders: int) -> int:
         """The size of a round, which gives all callers equally many calls."""
@@ -39,7 +40,7 @@ class OrderLoad:
 
 HOT_CHECKOUT = OrderLoad("hot checkout", "checkout", 1 / 4)
 LOADS = (OrderLoad("create", "create"), OrderLoad("pay", "pay"), OrderLoad("list", "list"), OrderLoad("job", "job", 1 / 2),
-         OrderLoad("job of one caller", "job", 1 / 32, callers=1), HOT_CHECKOUT)
+         OrderLoad("job, Rust library", "job", 1 / 2, library=True), OrderLoad("job of one caller", "job", 1 / 32, callers=1), HOT_CHECKOUT)
 TWO_PHASES = OrderLoad("hot checkout in two phases", "checkout", 1 / 4)
 
 
@@ -86,7 +87,7 @@ def measure(load: OrderLoad, shops: Sequence[Shop], wanted: argparse.Namespace, 
     for turn in range(wanted.rounds):
         for shop in reversed(shops) if turn % 2 else shops:
             first = shop.expected.orders if load.call in ITEMS else turn * size
-            for callers, sample in shop.measure(load.call, range(first, first + size), load.callers).items():
+            for callers, sample in shop.measure(load.call, range(first, first + size), load.callers, load.library).items():
                 rounds[shop].by_callers.setdefault(callers, []).append(sample)
                 stores.helpers.keep(wanted.json, {"group": "job", "workload": load.name, "target": shop.name, "clients": callers,
                                                   **dataclasses.asdict(sample)})
@@ -114,7 +115,7 @@ def publish_loads(measured: dict[str, list[OrderRounds]], results: Any) -> None:
     """cluster/chart reads the first table. Latencies are left out, because the stores have different numbers of callers."""
     rates = []
     costs = []
-    for load in sorted(measured, key=lambda load: load != "job"):
+    for load in sorted(measured, key=lambda load: not load.startswith("job")):
         ours, theirs = pair = measured[load]
         counts = [number(per_operation(ours.fastest, count)) for count in ("allocations", "view_updates")]
         rates.append([load, *(spread([one.rate for one in rounds.fastest]) for rounds in pair), f"{ours.rate / theirs.rate:.2f}"])

@@ -112,14 +112,17 @@ class OrderService(Shop):
 
         wait_until("the last jobs to end", are_totals_stable)
 
-    def measure(self, call: str, numbers: range, callers: int) -> dict[int, Sample]:
+    def measure(self, call: str, numbers: range, callers: int, library: bool) -> dict[int, Sample]:
         leader = self.leaders()[:1]
         with tempfile.NamedTemporaryFile(prefix="trivet-ids-") as file:
             ids = pathlib.Path(file.name)
             if call == "pay":
                 ids.write_text(self.order_ids.pop(numbers))
+            arguments = ["--ids", file.name] if call in ("create", "pay") else []
+            if library:
+                arguments.append("--library")
             with counters.counting(self.store, traced=False) as counts:
-                sample = self.bench(call, numbers, callers, leader, *(("--ids", file.name) if call in ("create", "pay") else ()))
+                sample = self.bench(call, numbers, callers, leader, *arguments)
                 counters.settle(self.store)
             if call == "create":
                 self.order_ids[numbers] = ids.read_text()

@@ -93,7 +93,7 @@ class Postgres(Shop):
                 sys.exit(f"PostgreSQL did not reach {rows} rows in {source}")
             time.sleep(POLL_SECONDS)
 
-    def measure(self, call: str, numbers: range, callers: int) -> dict[int, Sample]:
+    def measure(self, call: str, numbers: range, callers: int, library: bool) -> dict[int, Sample]:
         self.expected.add(call, numbers)
         if call == "checkout":
             self.query(f"UPDATE product_stock SET available = available + {len(numbers)} RETURNING available")

@@ -32,8 +32,11 @@ class Shop(abc.ABC):
         self.expected = Totals()
 
     @abc.abstractmethod
-    def measure(self, call: str, numbers: range, callers: int) -> dict[int, Sample]:
-        """Makes one call for each order number. Returns a sample for each count of callers that the store has tried."""
+    def measure(self, call: str, numbers: range, callers: int, library: bool) -> dict[int, Sample]:
+        """Makes one call for each order number. Returns a sample for each count of callers that the store has tried.
+
+        With `library`, Trivet is called through its Rust library instead of with unary gRPC calls.
+        """
 
     @abc.abstractmethod
     def totals(self) -> Totals:

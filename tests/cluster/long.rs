@@ -34,7 +34,7 @@ fn each_benchmark_script_prints_its_result_table() {
         ("backups", &["--rows", "400", "--rounds", "1", "--seconds", "1"], " a backup | ", 2),
         ("backups", &["--rows", "400", "--rounds", "1", "--changes"], "| ratio | ", 2),
         ("compare", &compare, " | trivet | ", 26),
-        ("compare", &job, " | Trivet, 3 nodes | ", 6),
+        ("compare", &job, " | Trivet, 3 nodes | ", 7),
         ("cost", &[&binary, "--rounds", "1", "--seconds", "1"], " | nodes | ", 3),
         ("cost", &[&binary, "--rounds", "1", "--orders", "100"], "| order create | ", 1),
         ("failover", &["--kills", "1", "--shards", "4", "--clients", "4"], "| 1 | 4 | ", 1),
