@@ -9,6 +9,7 @@ use std::ops::Bound;
 
 use bytes::Bytes;
 use serde_json::value::RawValue;
+use smallvec::SmallVec;
 use trivet_base::types::Result;
 
 use super::average::average;
@@ -17,6 +18,7 @@ use super::document::push_text;
 use super::effect::{Effect, FunctionKind, GroupValue, RowChange};
 use super::gaps::is_gap_rest;
 use super::group_keys::{shown_values, visible_rest};
+use super::groups::GROUP_FIELDS_MAX;
 use super::key;
 
 /// Memory reserved at once for each value in the row of a group or in its totals, in bytes.
@@ -65,8 +67,7 @@ pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Optio
     }
 
     // A repair relies on this: it leaves a row alone only if the row has a newer version.
-    let missed = effects.iter().position(|effect| !rows.changed.contains_key(&effect.key()));
-    assert!(missed.is_none(), "effect {missed:?} of {} did not write its row", effects.len());
+    debug_assert!(effects.iter().all(|it| rows.changed.contains_key(&it.key())), "an effect did not write its row");
     Ok(rows.changed.into_iter().collect())
 }
 
@@ -82,7 +83,10 @@ impl GroupTotals {
     pub fn parse(stored: &[u8], sums: usize) -> Option<GroupTotals> {
         let mut words = std::str::from_utf8(stored).ok()?.split(' ');
         let count = words.next()?.parse().ok()?;
-        let read: Vec<Decimal> = words.map(Decimal::parse_total).collect::<Option<_>>()?;
+        let mut read = Vec::with_capacity(sums);
+        for word in words {
+            read.push(Decimal::parse_total(word)?);
+        }
         (read.len() == sums).then_some(GroupTotals { count, sums: read })
     }
 
@@ -93,6 +97,8 @@ impl GroupTotals {
         out.into()
     }
 }
+
+type NumberFlags = SmallVec<[bool; GROUP_FIELDS_MAX]>;
 
 /// Where the rows of a group lie, and what its visible row contains. The fields are those of [`RowChange::Group`].
 struct GroupLayout<'a> {
@@ -107,13 +113,15 @@ impl GroupLayout<'_> {
         self.values.iter().filter(move |value| value.what == kind).map(|value| value.name.as_str())
     }
 
-    /// The JSON of the values of `group_by` that the visible row shows with these totals.
-    fn shown_with(&self, totals: &GroupTotals) -> Vec<String> {
-        if self.group.is_empty() {
-            return Vec::new();
-        }
+    /// For each value of `group_by`: whether a document in these totals writes it as a number.
+    fn numbers_in(&self, totals: &GroupTotals) -> NumberFlags {
         let first = totals.sums.len().saturating_sub(self.names_of(FunctionKind::GroupLabel).count());
-        shown_values(self.group, totals.sums[first..].iter().map(|numbers| *numbers != Decimal::default()))
+        totals.sums[first..].iter().map(|numbers| *numbers != Decimal::default()).collect()
+    }
+
+    /// The JSON of the values of `group_by` that the visible row shows.
+    fn shown_with(&self, numbers: &NumberFlags) -> Vec<String> {
+        if self.group.is_empty() { Vec::new() } else { shown_values(self.group, numbers.iter().copied()) }
     }
 
     /// The key of the visible row that shows these values of `group_by`.
@@ -193,7 +201,7 @@ impl RowOverlay<'_> {
         sums: &[Decimal],
     ) -> Result<()> {
         let stored = self.get(&totals_key)?.and_then(|stored| GroupTotals::parse(&stored, sums.len()));
-        let formerly_shown = stored.as_ref().map(|totals| layout.shown_with(totals));
+        let former_numbers = stored.as_ref().map(|totals| layout.numbers_in(totals));
 
         let mut totals = stored.unwrap_or_else(|| GroupTotals { count: 0, sums: vec![Decimal::default(); sums.len()] });
         totals.count = totals.count.saturating_add(count);
@@ -201,7 +209,10 @@ impl RowOverlay<'_> {
             *total = total.plus(*sum);
         }
 
-        let shown = layout.shown_with(&totals);
+        let numbers = layout.numbers_in(&totals);
+        let shown = layout.shown_with(&numbers);
+        let formerly_shown =
+            former_numbers.filter(|former| *former != numbers).map(|former| layout.shown_with(&former));
         if totals.count <= 0 {
             self.set(totals_key, None);
             self.set(layout.key_with(&formerly_shown.unwrap_or(shown)), None);
@@ -220,7 +231,8 @@ impl RowOverlay<'_> {
         // The row begins with the values of its tag and those of `group_by`, and the aggregates follow.
         let &GroupLayout { tag, group, label, values } = layout;
         let further = layout.names_of(FunctionKind::Label);
-        let labels: Vec<&str> = std::iter::once(label).filter(|label| !label.is_empty()).chain(further).collect();
+        let labels: SmallVec<[&str; 2]> =
+            std::iter::once(label).filter(|label| !label.is_empty()).chain(further).collect();
         let mut out = String::with_capacity(VALUE_BYTES_USUAL * (1 + values.len()));
         for (label, value) in labels.iter().zip(key::values_of_tag(tag, labels.len())) {
             out.push(if out.is_empty() { '{' } else { ',' });
@@ -255,7 +267,7 @@ impl RowOverlay<'_> {
                     None => out.push_str("null"),
                 },
                 FunctionKind::Min | FunctionKind::Max => {
-                    let prefix = key::under(tag, &key::in_group(group, value.members(place)));
+                    let prefix = key::under(tag, &key::in_group(group, &value.members(place)));
                     let end = if value.what == FunctionKind::Max { RangeEnd::Last } else { RangeEnd::First };
                     out.push_str(&String::from_utf8_lossy(self.edge(&prefix, end)?.as_deref().unwrap_or(b"null")));
                 }

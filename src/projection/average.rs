@@ -6,7 +6,7 @@ use super::decimal::{DIGITS, Decimal};
 
 /// A number of values, in the form in which totals hold it.
 pub fn counted(values: usize) -> Decimal {
-    Decimal::parse_total(&values.to_string()).expect("a total can hold every 64-bit integer")
+    Decimal::from(values as u64)
 }
 
 /// Divides a sum by the number of its values, and rounds to [`DIGITS`] digits after the point, halves away from zero.

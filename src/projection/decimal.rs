@@ -11,6 +11,8 @@
 
 use std::fmt;
 
+use smallvec::SmallVec;
+
 /// Maximum number of digits after the point.
 pub const DIGITS: usize = 18;
 /// Maximum number of digits before the point in a number that is added to a total.
@@ -48,6 +50,11 @@ impl Decimal {
 
     /// Parses a total. It can be larger than a single number.
     pub fn parse_total(text: &str) -> Option<Decimal> {
+        // Most totals are counts.
+        if let Some(count) = text.parse::<u64>().ok().filter(|_| !text.starts_with('+')) {
+            return Some(count.into());
+        }
+
         let number = Digits::parse(text)?;
         let fraction = i64::try_from(number.digits.len()).ok()? - number.point;
         if number.point > TOTAL_DIGITS_MAX as i64 || fraction > DIGITS as i64 {
@@ -104,6 +111,12 @@ impl Decimal {
     }
 }
 
+impl From<u64> for Decimal {
+    fn from(whole: u64) -> Decimal {
+        Decimal { whole: whole.into(), parts: 0 }
+    }
+}
+
 /// Writes JSON, without trailing zeros.
 impl fmt::Display for Decimal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -135,7 +148,7 @@ pub struct Digits {
     /// The position of the decimal point, counted from the first digit; 0 for the number zero.
     pub point: i64,
     /// The digits; empty for zero.
-    pub digits: Vec<u8>,
+    pub digits: SmallVec<[u8; 24]>,
 }
 
 /// Maximum number of digits of a number that can be compared. Every 64-bit number has fewer, even a floating-point
@@ -169,9 +182,9 @@ impl Digits {
             return None;
         }
 
-        let mut digits: Vec<u8> = whole.bytes().chain(fraction.bytes()).map(|byte| byte - b'0').collect();
-        let zeros = digits.iter().take_while(|&&digit| digit == 0).count();
-        digits.drain(..zeros);
+        let written = || whole.bytes().chain(fraction.bytes()).map(|byte| byte - b'0');
+        let zeros = written().take_while(|&digit| digit == 0).count();
+        let mut digits = SmallVec::from_iter(written().skip(zeros));
         while digits.last() == Some(&0) {
             digits.pop();
         }

@@ -1,7 +1,9 @@
 //! Changes of rows of a view. They are self-contained, because the shard that applies them does not know the view's
 //! definition.
 
+use std::cell::RefCell;
 use std::collections::hash_map::{Entry, HashMap};
+use std::sync::Arc;
 
 use bytes::{Buf, BufMut, Bytes};
 use trivet_base::types::{Error, Result};
@@ -52,7 +54,7 @@ pub enum RowChange {
         /// The name of the field that holds the tag, or its first value, in the row.
         label: String,
         /// The values in the row.
-        told: Vec<GroupValue>,
+        told: Arc<[GroupValue]>,
         /// Number of documents added; negative if removed.
         count: i64,
         /// The numbers to add to each sum, in the order of the sums in `told`.
@@ -80,7 +82,7 @@ pub struct GroupValue {
 
 impl GroupValue {
     /// What the keys of the members of a minimum or maximum have after the tag. `place` is the position of this value.
-    pub(crate) fn members(&self, place: usize) -> Vec<u8> {
+    pub(crate) fn members(&self, place: usize) -> key::KeyPart {
         key::members_of(self.shares_with.map_or(place, usize::from))
     }
 }
@@ -157,7 +159,7 @@ impl Effect {
                 put_bytes(&mut out, label.as_bytes());
                 out.put_i64(*count);
                 put_count(&mut out, values.len());
-                for value in values {
+                for value in values.iter() {
                     match value.shares_with {
                         Some(place) => out.extend([value.what as u8 | SHARES_MEMBERS, place]),
                         None => out.push(value.what as u8),
@@ -209,13 +211,10 @@ fn take_effect(from: &mut Bytes) -> Option<Effect> {
             let group = if kind == 5 { take_rest(from).filter(is_encoded)? } else { Bytes::new() };
             let label = take_text(from)?;
             let count = from.try_get_i64().ok()?;
-            let mut values = Vec::new();
-            for _ in 0..take_count(from).filter(|&count| count <= VALUES_MAX)? {
-                values.push(take_group_value(from)?);
-            }
+            let values = take_group_values(from)?;
 
-            let mut sums = Vec::new();
             let sum_count: usize = values.iter().map(|value| value.what.sums()).sum();
+            let mut sums = Vec::with_capacity(sum_count);
             for _ in 0..take_count(from).filter(|&count| count == sum_count)? {
                 let mut sum = [0; Decimal::BYTES];
                 from.try_copy_to_slice(&mut sum).ok()?;
@@ -233,6 +232,25 @@ fn take_effect(from: &mut Bytes) -> Option<Effect> {
         _ => return None,
     };
     Some(Effect { tag, change })
+}
+
+/// All groups of a view have the same values, so the thread remembers the last ones with their encoding.
+fn take_group_values(from: &mut Bytes) -> Option<Arc<[GroupValue]>> {
+    type Decoded = (Vec<u8>, Arc<[GroupValue]>);
+    thread_local!(static LAST: RefCell<Option<Decoded>> = const { RefCell::new(None) });
+
+    LAST.with_borrow_mut(|last| {
+        if let Some((encoded, values)) = last.as_ref().filter(|(encoded, _)| from.starts_with(encoded)) {
+            from.advance(encoded.len());
+            return Some(values.clone());
+        }
+
+        let before = from.clone();
+        let count = take_count(from).filter(|&count| count <= VALUES_MAX)?;
+        let values: Arc<[GroupValue]> = (0..count).map(|_| take_group_value(from)).collect::<Option<_>>()?;
+        *last = Some((before[..before.len() - from.len()].to_vec(), values.clone()));
+        Some(values)
+    })
 }
 
 fn take_group_value(from: &mut Bytes) -> Option<GroupValue> {
@@ -318,7 +336,7 @@ impl Effect {
     /// The key of the hidden row that holds the totals of the effect's group, if it changes one.
     #[doc(hidden)]
     pub fn totals_key(&self) -> Bytes {
-        key::under(&self.tag, &key::in_group(&self.group(), key::totals()))
+        key::under(&self.tag, &key::in_group(&self.group(), key::TOTALS))
     }
 
     /// The group whose totals the effect changes, if its tag has several. Otherwise empty.

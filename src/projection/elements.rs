@@ -10,6 +10,7 @@ use std::fmt;
 
 use serde::de::{Deserializer, Error, SeqAccess, Visitor};
 use serde_json::value::RawValue;
+use smallvec::SmallVec;
 
 use super::document::{Document, Scalar, collect_values, elements_of, object_of, scalar_of};
 
@@ -64,7 +65,7 @@ pub struct ComputedValues<'a> {
     /// Whether the field depends on the element. If not, the last of the `texts` applies to all elements.
     pub is_per_element: bool,
     /// The JSON texts, by the index of the element.
-    pub texts: Vec<String>,
+    pub texts: SmallVec<[String; 1]>,
 }
 
 impl ComputedValues<'_> {

@@ -10,8 +10,11 @@ use trivet_base::types::{Edition, percent_encoded};
 
 use super::document::scalar_of;
 use super::key::values_of_tag;
-use super::order::{ordering, sort_value};
+use super::order::{push_ordering, sort_value};
 use super::spelling::Spelling;
+
+/// Memory reserved at once for the part of a key after its tag, in bytes.
+const REST_BYTES_USUAL: usize = 48;
 
 /// Turns a value of a group into a text if it is a number, for a group in which no document writes it as one.
 pub fn show_as_text(json: &mut String) {
@@ -33,18 +36,22 @@ pub fn shown_values(group: &[u8], has_number: impl ExactSizeIterator<Item = bool
 /// The part after the tag in the key of the row that shows these values. It equals the key that the step for sorting
 /// gives the row in a view with cuts. `None` if a number has too many digits.
 pub fn visible_rest(values: &[impl AsRef<str>]) -> Option<Vec<u8>> {
-    let values: Vec<&str> = values.iter().map(AsRef::as_ref).collect();
-    let mut rest = String::new();
+    let mut rest = String::with_capacity(REST_BYTES_USUAL);
     let mut spellings = String::new();
-    for (place, json) in values.iter().enumerate() {
+    for (place, json) in values.iter().map(AsRef::as_ref).enumerate() {
         let written = scalar_of(json)?;
         let sorted = sort_value(&written, Edition::Current);
         rest.push(':');
-        rest.push_str(&ordering(&sorted, false)?);
+        push_ordering(&mut rest, &sorted, false)?;
         spellings.extend(Spelling::between(place, &written, &sorted).map(|spelling| spelling.encode()));
     }
 
-    rest.extend([spellings.as_str(), "/", &percent_encoded(values.join(",").as_bytes())]);
+    rest.push_str(&spellings);
+    rest.push('/');
+    for (place, json) in values.iter().enumerate() {
+        rest.extend((place > 0).then_some(','));
+        rest.push_str(&percent_encoded(json.as_ref().as_bytes()));
+    }
     Some(rest.into_bytes())
 }
 

@@ -26,6 +26,7 @@
 use std::borrow::Cow;
 
 use bytes::Bytes;
+use smallvec::SmallVec;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Edition, percent_decoded, percent_encoded};
 
@@ -44,6 +45,12 @@ pub const SOLE_MEMBER: u8 = b'n';
 pub const GAP: u8 = b'o';
 /// The key of the hidden row whose versions are the cuts of a view.
 pub const CUT_KEY: &[u8] = b"{\x01cut}";
+
+/// The part after the tag in the key of a group's totals.
+pub const TOTALS: &[u8] = &[HIDDEN, b't'];
+
+/// A part of a key. Usual ones need no allocation.
+pub type KeyPart = SmallVec<[u8; 32]>;
 
 /// Whether a key of a view belongs to a hidden row, which only view maintenance uses.
 pub fn hides(key: &[u8]) -> bool {
@@ -83,13 +90,21 @@ pub fn tag_of_values(values: &[&str]) -> String {
         [value] => return tag_of_text(value),
         _ => {}
     }
-    let escaped: Vec<String> = values.iter().map(|value| value.replace('\\', r"\\").replace(',', r"\,")).collect();
-    tag_of_text(&escaped.join(","))
+
+    let mut joined = String::with_capacity(values.iter().map(|value| value.len() + 1).sum());
+    for (place, value) in values.iter().enumerate() {
+        joined.extend((place > 0).then_some(','));
+        for sign in value.chars() {
+            joined.extend(matches!(sign, '\\' | ',').then_some('\\'));
+            joined.push(sign);
+        }
+    }
+    tag_of_text(&joined)
 }
 
 /// The values in a tag of a view whose `partition_by` has `count` values: the inverse of [`tag_of_values`].
 pub fn values_of_tag(tag: &[u8], count: usize) -> Vec<String> {
-    let decoded = percent_decoded(tag);
+    let decoded = tag.contains(&b'%').then(|| percent_decoded(tag)).flatten();
     let text = String::from_utf8_lossy(decoded.as_deref().unwrap_or(tag));
     if count <= 1 {
         return vec![text.into_owned()];
@@ -141,8 +156,14 @@ pub fn split_key(row_key: &[u8]) -> Option<(&[u8], &[u8])> {
 
 /// The part after the tag in the key of a hidden row of a group. The empty group is the only one of its tag, and adds
 /// nothing to `rest`.
-pub fn in_group(group: &[u8], rest: Vec<u8>) -> Vec<u8> {
-    if group.is_empty() { rest } else { [&[HIDDEN, GROUP], group, &rest].concat() }
+pub fn in_group(group: &[u8], rest: &[u8]) -> KeyPart {
+    let mut part = KeyPart::new();
+    if !group.is_empty() {
+        part.extend_from_slice(&[HIDDEN, GROUP]);
+        part.extend_from_slice(group);
+    }
+    part.extend_from_slice(rest);
+    part
 }
 
 /// The inverse of [`in_group`].
@@ -159,15 +180,14 @@ pub fn hides_rest(rest: &[u8]) -> bool {
     rest.first() == Some(&HIDDEN)
 }
 
-/// The part after the tag in the key of a group's totals.
-pub fn totals() -> Vec<u8> {
-    vec![HIDDEN, b't']
-}
-
 /// The prefix, after the tag, of the keys of one aggregate's hidden rows. These rows hold the values of single
 /// documents.
-pub fn members_of(aggregate: usize) -> Vec<u8> {
-    [&[HIDDEN, b'm'], format!("{aggregate}:").as_bytes()].concat()
+pub fn members_of(aggregate: usize) -> KeyPart {
+    let mut prefix = KeyPart::from_slice(&[HIDDEN, b'm']);
+    let digits = (0..=aggregate.max(1).ilog10()).rev().map(|place| aggregate / 10_usize.pow(place) % 10);
+    prefix.extend(digits.map(|digit| b'0' + digit as u8));
+    prefix.push(b':');
+    prefix
 }
 
 /// The prefix, after the tag, of the keys of one part's hidden rows. These rows hold the documents from which the part
@@ -185,7 +205,7 @@ mod tests {
 
     #[test]
     fn keys_of_internal_view_rows_are_distinguished_from_visible_ones() {
-        assert!(hides(&under(b"42", &totals())) && hides(&under(b"4", &members_of(3))));
+        assert!(hides(&under(b"42", TOTALS)) && hides(&under(b"4", &members_of(3))));
         assert!(hides(&under(b"x", &members_of_part(0, false))));
         for seen in
             [&b"{42}"[..], b"{42}:ff/o", b"{42}/\x01", b"\x01", b"", b"{%01}", b"{}\x01", b"42}\x01t", b"{42\x01"]
@@ -200,8 +220,8 @@ mod tests {
     fn the_hidden_rows_of_each_group_have_a_prefix_of_their_own() {
         let member = [&members_of(0)[..], b"10/\x01g\x01"].concat();
         for (group, prefix) in [(&b""[..], &b"{7}\x01"[..]), (b"null", b"{7}\x01gnull\x01")] {
-            for rest in [totals(), member.clone()] {
-                let stored = in_group(group, rest.clone());
+            for rest in [TOTALS.to_vec(), member.clone()] {
+                let stored = in_group(group, &rest);
                 assert_eq!(split_group(&stored), (group, &rest[..]));
                 assert_eq!(hidden_prefix(&under(b"7", &stored)), Some(prefix));
             }

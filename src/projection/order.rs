@@ -22,6 +22,8 @@ const BELOW_ZERO: u8 = 1;
 const ZERO: u8 = 2;
 const ABOVE_ZERO: u8 = 3;
 const HEX_DIGITS: &[u8; 16] = b"0123456789abcdef";
+/// Memory reserved at once for an encoding, in bytes. It holds a time in milliseconds.
+const ORDERING_BYTES_USUAL: usize = 48;
 /// Maximum number of zeros between the digits of a decoded number and its point.
 const ZEROS_MAX: usize = 20;
 
@@ -127,16 +129,18 @@ fn shortest_number(written: &str) -> Cow<'_, str> {
     decoded.and_then(|()| String::from_utf8(json).ok()).map_or(written.into(), Cow::Owned)
 }
 
-/// Encodes a scalar; `None` for a number with too many digits.
-fn encoded(scalar: &Scalar<'_>) -> Option<Vec<u8>> {
-    Some(match scalar {
-        Scalar::Nothing => vec![NOTHING],
-        Scalar::Bool(false) => vec![FALSE],
-        Scalar::Bool(true) => vec![TRUE],
+/// Passes the bytes of a scalar's encoding to `put`. `None` for a number with too many digits.
+fn encode(scalar: &Scalar<'_>, mut put: impl FnMut(u8)) -> Option<()> {
+    match scalar {
+        Scalar::Nothing => put(NOTHING),
+        Scalar::Bool(false) => put(FALSE),
+        Scalar::Bool(true) => put(TRUE),
         Scalar::Number(text) => {
             let number = Digits::parse(text)?;
+            put(NUMBER);
             if number.digits.is_empty() {
-                return Some(vec![NUMBER, ZERO]);
+                put(ZERO);
+                return Some(());
             }
             // With such zeros, equal numbers would have different encodings.
             assert!(
@@ -147,39 +151,38 @@ fn encoded(scalar: &Scalar<'_>) -> Option<Vec<u8>> {
 
             // Write the position of the point first, with its sign bit flipped so that it sorts as unsigned bytes. Then
             // write the digits, each increased by one, so that all are greater than the 0 that ends them.
-            let mut size = (i32::try_from(number.point).ok()? ^ i32::MIN).to_be_bytes().to_vec();
-            size.extend(number.digits.iter().map(|digit| digit + 1));
-            size.push(0);
-            if number.negative {
-                size.iter_mut().for_each(|byte| *byte = !*byte);
-            }
-            let sign = if number.negative { BELOW_ZERO } else { ABOVE_ZERO };
-            [&[NUMBER, sign], &size[..]].concat()
+            let point = (i32::try_from(number.point).ok()? ^ i32::MIN).to_be_bytes();
+            let size = point.into_iter().chain(number.digits.iter().map(|digit| digit + 1)).chain([0]);
+            put(if number.negative { BELOW_ZERO } else { ABOVE_ZERO });
+            size.for_each(|byte| put(if number.negative { !byte } else { byte }));
         }
         Scalar::Text(text) => {
-            let mut bytes = vec![STRING];
+            put(STRING);
             for byte in text.bytes() {
-                bytes.push(byte);
+                put(byte);
                 if byte == 0 {
-                    bytes.push(0xFF);
+                    put(0xFF);
                 }
             }
-            bytes.extend([0, 0]);
-            bytes
+            put(0);
+            put(0);
         }
-    })
+    }
+    Some(())
 }
 
 /// Encodes a scalar as lower-case hex, with inverted bits for a descending order; `None` for a number with too many
 /// digits.
 pub fn ordering(scalar: &Scalar<'_>, descending: bool) -> Option<String> {
+    let mut hex = String::with_capacity(ORDERING_BYTES_USUAL);
+    push_ordering(&mut hex, scalar, descending).map(|()| hex)
+}
+
+/// Like [`ordering`], at the end of a text.
+pub fn push_ordering(hex: &mut String, scalar: &Scalar<'_>, descending: bool) -> Option<()> {
     let flip = if descending { 0xFF } else { 0 };
-    let bytes = encoded(scalar)?;
-    let mut hex = String::with_capacity(2 * bytes.len());
-    for byte in bytes.iter().map(|byte| byte ^ flip) {
-        hex.extend([byte >> 4, byte & 0xF].map(|half| char::from(HEX_DIGITS[usize::from(half)])));
-    }
-    Some(hex)
+    let digit = |half: u8| char::from(HEX_DIGITS[usize::from(half)]);
+    encode(scalar, |byte| hex.extend([(byte ^ flip) >> 4, (byte ^ flip) & 0xF].map(digit)))
 }
 
 /// Appends the value that [`ordering`] has encoded to `out`, as JSON in this spelling. `None` if `hex` is no such

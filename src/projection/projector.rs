@@ -28,7 +28,7 @@ pub struct Projector {
     sources: ProjectorSources,
     /// The beginning of all tags, if the rows belong to a hidden step.
     tag_prefix: String,
-    values: Vec<GroupValue>,
+    values: Arc<[GroupValue]>,
     parts: Vec<String>,
     /// The name of the field that holds the tag, or its first value, in the rows of groups.
     label: String,
@@ -183,7 +183,7 @@ impl Projector {
             kind,
             sources,
             tag_prefix,
-            values: Vec::new(),
+            values: Arc::default(),
             parts: Vec::new(),
             label: String::new(),
             omissions_tag: None,
@@ -227,6 +227,11 @@ impl Projector {
         sources.get(source).is_some_and(Contributor::reads_versions)
     }
 
+    /// Whether a small document takes only microseconds, and its effects follow from its key and value alone.
+    pub fn is_quick(&self) -> bool {
+        matches!(&self.sources, ProjectorSources::Declared { sources, .. } if matches!(&sources[..], [only] if only.is_quick()))
+    }
+
     /// The document that a source reads in this version of a row.
     pub fn document_in<'a>(&self, source: usize, value: &'a [u8], version: Timestamp) -> Cow<'a, [u8]> {
         let fields = self.reads_versions(source).then(|| value.trim_ascii_start().strip_prefix(b"{")).flatten();
@@ -244,6 +249,9 @@ impl Projector {
         let new = after.map(|value| self.derive(source, key, value));
         let (new_parts, bad) = new.map(|Derived { parts, bad, .. }| (parts, bad)).unwrap_or_default();
         let mut projected = Projected { effects: Vec::new(), bad };
+        if old_parts == new_parts {
+            return projected;
+        }
 
         // Delete the rows that only the old document has, and write those that are new or differ.
         let effects = &mut projected.effects;
@@ -321,8 +329,8 @@ impl Projector {
     /// the group, and whether the row shows the last member instead of the first.
     pub(crate) fn member_sets(&self) -> Vec<(Vec<u8>, bool)> {
         let extremes = self.values.iter().enumerate().filter_map(|(place, value)| match value.what {
-            FunctionKind::Min => Some((value.members(place), false)),
-            FunctionKind::Max => Some((value.members(place), true)),
+            FunctionKind::Min => Some((value.members(place).to_vec(), false)),
+            FunctionKind::Max => Some((value.members(place).to_vec(), true)),
             _ => None,
         });
         extremes

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use smallvec::SmallVec;
 use trivet_base::types::{self, Edition, Error};
 
 use super::aggregates::Measure;
@@ -262,6 +263,7 @@ impl SourceExpressions {
 
 impl<'a> DocumentRun<'_, 'a> {
     fn compute(&self, all: &'a [NamedExpression], document: &mut EvaluatedDocument<'a>) -> Result<(), String> {
+        document.computed.reserve(all.len());
         for NamedExpression { name, expression, is_per_element } in all {
             let elements = &document.elements[..];
             // A field of a document can have a name such as `km/h`.
@@ -271,7 +273,7 @@ impl<'a> DocumentRun<'_, 'a> {
                 continue;
             }
 
-            let mut texts = Vec::new();
+            let mut texts = SmallVec::new();
             let mut evaluator =
                 Evaluator::new(expression, self.key, self.fields.document(), &document.computed, self.zones);
             for element in if *is_per_element { elements } else { &elements[..1] } {

@@ -515,7 +515,7 @@ fn changes_to_the_same_view_row_are_combined() {
         change: RowChange::Group {
             group: Bytes::new(),
             label: label.to_owned(),
-            told: Vec::new(),
+            told: [].into(),
             count,
             sums: Vec::new(),
         },

@@ -49,7 +49,7 @@ impl RowSum {
 /// or the totals. Every other row depends on one document, except the visible rows of `group_by`.
 pub fn is_of_group(key: &[u8]) -> bool {
     let rest = key.iter().position(|&byte| byte == b'}').map(|close| &key[close + 1..]);
-    rest.is_some_and(|rest| rest.is_empty() || key::split_group(rest).1 == key::totals())
+    rest.is_some_and(|rest| rest.is_empty() || key::split_group(rest).1 == key::TOTALS)
 }
 
 /// The rows of a view from one encoded key on, as many as fit.
@@ -173,7 +173,7 @@ impl Window {
             self.add_to_group(part, &rest);
         }
         if kind == Kind::Aggregate {
-            self.add_to_group(part, &key::in_group(&part.group, key::totals()));
+            self.add_to_group(part, &key::in_group(&part.group, key::TOTALS));
         }
     }
 

@@ -18,6 +18,7 @@ use trivet_storage::Engine;
 use trivet_wire::proto::internal::ConfirmQuestion;
 
 use crate::applying::redating::LastTimeJump;
+use crate::attached::{AttachedViews, attach_effects};
 use crate::carrier::Guests;
 use crate::changes::awaited::Awaited;
 use crate::changes::marks::MarkCommand;
@@ -59,11 +60,12 @@ pub struct Shard {
     pub(super) coordination: Coordination,
     pub(super) turns: Turns,
     pub(super) covered: CoveredProofs,
+    pub(super) attached: AttachedViews,
 }
 
 trivet_base::thread_safe!(
     Shard: id, relation, line, shard_queue, shared, engine, clock, pins, searches, ahead, load, coordination, turns,
-    covered
+    covered, attached
 );
 
 /// The relation of a shard to the group that serves it.
@@ -285,10 +287,13 @@ impl Shard {
             Box::pin(self.await_unlocked(&command.write, None, deadline)).await?;
         }
 
+        command.attached = attach_effects(&[self], &command.write, deadline).await;
+
         let epoch = command.epoch;
         let kind = PendingKind::Command(command.to_log());
         let bytes = command.bytes();
         command.write = Write::default();
+        command.attached = None;
         let outcome = self.enqueue(kind, bytes, deadline).await?;
 
         let as_of = self.shared.state.load().last_timestamp.max(outcome.timestamp);

@@ -18,6 +18,7 @@
 //! - `transactions` applies batches over several shards, and keeps their locks.
 //! - `changes` returns the changes after a position to consumers, and trims the history.
 //! - `views` applies the commands of view maintenance.
+//! - `attached` writes the rows of local views with the writes of their sources.
 //! - `owners` refuses foreign writes without a permit, and keeps the notices that local views need.
 //! - `feeds` applies the claims and feeds of links, and keeps their positions.
 //! - `resizing` splits and merges shards by entries of their own logs, and measures their load.
@@ -41,6 +42,7 @@
 //! (`node::router`), and how entries are replicated (`raft`).
 
 mod applying;
+mod attached;
 mod carrier;
 mod changes;
 mod faults;
@@ -63,6 +65,7 @@ pub mod transactions;
 mod views;
 
 pub use applying::fence::name_changes;
+pub use attached::{AttachedEffects, AttachedView, Attachment, attach_effects};
 pub use carrier::Departure;
 pub use changes::marks::{DeliveryMarks, MarkCommand};
 pub use changes::page::{ALL_STORED_VERSIONS, FollowRequest, ShardChanges};

@@ -2,6 +2,8 @@
 
 /// Commands applied (as leader or follower).
 pub const COMMANDS_APPLIED: &str = "trivet_shard_commands_applied_total";
+/// Writes whose attached effects a view has taken, counted for each view.
+pub const ATTACHED_UPDATES: &str = "trivet_shard_attached_view_updates_total";
 /// Commands answered from their stored outcome.
 pub const REPEATS: &str = "trivet_shard_repeated_requests_total";
 /// Commands in one proposal.
@@ -28,6 +30,10 @@ pub const ABANDONED: &str = "trivet_abandoned_total";
 /// Registers the descriptions of the metrics.
 pub fn describe() {
     metrics::describe_counter!(COMMANDS_APPLIED, "Commands applied by replicas of this node");
+    metrics::describe_counter!(
+        ATTACHED_UPDATES,
+        "Writes that have updated a local view in their own log entry, counted for each view by every replica"
+    );
     metrics::describe_counter!(REPEATS, "Commands answered from the stored outcome of their request id");
     metrics::describe_histogram!(PROPOSAL_COMMANDS, "Commands in one log entry");
     metrics::describe_histogram!(PROPOSAL_GUESTS, "Guests that one log entry of a carrier concerns");

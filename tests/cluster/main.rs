@@ -15,6 +15,7 @@
 
 mod addresses;
 mod apply;
+mod attached_effects;
 mod backups;
 mod bad_bytes;
 mod bad_disks;

@@ -12,6 +12,8 @@ pub const LOCAL_READS: &str = "trivet_view_local_reads_total";
 pub const NOTICES: &str = "trivet_owner_notices_total";
 /// Workers that have reset ranges of their views.
 pub const RESETS: &str = "trivet_view_fell_behind_total";
+/// Writes whose attached effects a replica of a view has taken.
+pub const ATTACHED: &str = "trivet_shard_attached_view_updates_total";
 /// Rows of views that a comparison has found wrong.
 const MISMATCHES: &str = "trivet_view_mismatches_total";
 
@@ -22,8 +24,9 @@ pub struct NodeCounters(BTreeMap<&'static str, Arc<AtomicU64>>);
 impl NodeCounters {
     /// Makes new counters the recorder of this process.
     pub fn install() -> NodeCounters {
-        let counters =
-            NodeCounters([LOCAL_READS, NOTICES, RESETS, MISMATCHES].map(|name| (name, Arc::default())).into());
+        let counters = NodeCounters(
+            [LOCAL_READS, NOTICES, RESETS, ATTACHED, MISMATCHES].map(|name| (name, Arc::default())).into(),
+        );
         assert!(metrics::set_global_recorder(counters.clone()).is_ok(), "a process runs one seed");
         counters
     }

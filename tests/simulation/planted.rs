@@ -75,6 +75,9 @@ found! {
         PartlyCachedPage;
         CarriedOutcomeSkipped;
         ExpiryPassedEarly;
+        AttachedOutOfStep;
+        AttachedToAnotherVersion;
+        AttachedKeepsPosition;
     }
     first_tier {
         a_linearizable_read_from_a_follower_is_found: FollowerRead;
@@ -169,4 +172,5 @@ found! {
     a_replica_that_lags_behind_a_removed_notice_is_found: ViewBeforeNotices;
     a_delivery_mark_ahead_of_a_range_is_found: MarkBeforeDelivery;
     a_delivery_mark_that_survives_a_reset_is_found: MarkSurvivesReset;
+    a_read_beside_a_source_without_its_mark_is_found: BesideWithoutMark;
 }

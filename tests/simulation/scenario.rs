@@ -57,6 +57,8 @@ pub enum Scenario {
     Owners,
     /// A table with an owner runs with hardly any faults.
     CalmOwners,
+    /// Like `Owners`, with a carrier and few foreign rows, so that most writes carry their effects on the views.
+    AttachedEffects,
     /// Money moves under the drawn faults, and the shards share one carrier.
     MoneyInOneGroup,
     /// Money moves under the drawn faults and with splits, merges and moves. Each shard has its own group.
@@ -80,6 +82,7 @@ impl Scenario {
             Scenario::CalmCuts => "calm-cuts",
             Scenario::Owners => "owners",
             Scenario::CalmOwners => "calm-owners",
+            Scenario::AttachedEffects => "attached-effects",
             Scenario::MoneyInOneGroup => "money-in-one-group",
             Scenario::MoneyInThreeGroups => "money-in-three-groups",
         }
@@ -100,6 +103,7 @@ impl Scenario {
             Scenario::CalmCuts,
             Scenario::Owners,
             Scenario::CalmOwners,
+            Scenario::AttachedEffects,
             Scenario::MoneyInOneGroup,
             Scenario::MoneyInThreeGroups,
         ]);
@@ -177,6 +181,18 @@ impl Scenario {
             Scenario::CalmOwners => {
                 let owners = OwnerPlan { writes: WriteKind::ALL.to_vec(), ..OwnerPlan::simple() };
                 Plan { storm: ms(3_000), ..plan.slow_views(owners) }
+            }
+            Scenario::AttachedEffects => {
+                let drawn_owners = OwnerPlan::draw(&mut random);
+                let writes = [WriteKind::Put; 24].into_iter().chain(WriteKind::ALL).collect();
+                let foreign_per_mille = *random.pick(&[0, 0, 30]);
+                let owners = OwnerPlan { writes, foreign_per_mille, think: ms(100), ..drawn_owners };
+
+                let plan = Plan { log: LogBounds::default(), ..plan.owners(owners).faults_of(drawn).fast() }.sync_ms(5);
+                let mut plan = Plan { gather_after: Some(ms(20)), storm: ms(10_000), ..plan };
+                plan.faults.retain(|&fault| fault != Fault::Void);
+                plan.faults.extend([Fault::Regroup, Fault::Split, Fault::Merge].repeat(plan.faults.len() / 6));
+                plan.every_ms(1_000, 3_000).lasting_ms(50, 1_500)
             }
             Scenario::MoneyInOneGroup => Plan { gather_after: Some(ms(20)), ..plan.money(drawn) },
             Scenario::MoneyInThreeGroups => {
@@ -260,7 +276,10 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
         | Bug::ColdKeyAbsent
         | Bug::PartlyCachedPage
         | Bug::CarriedOutcomeSkipped
-        | Bug::ExpiryPassedEarly => plan,
+        | Bug::ExpiryPassedEarly
+        | Bug::AttachedOutOfStep
+        | Bug::AttachedToAnotherVersion
+        | Bug::AttachedKeepsPosition => plan,
         // The ordinary calls suffice: documents that move to another user, reads with a token.
         Bug::SkippedViewEvent | Bug::TokenOfTheView | Bug::UncheckedGroupRow => plan.views(false),
         // View maintenance must be interrupted between the two commands.
@@ -408,6 +427,8 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
             let plan = Plan { storm: ms(15_000), ..plan.slow_views(OwnerPlan::simple()) };
             plan.faults(&[OneWay, Crash]).every_ms(1_000, 3_000).lasting_ms(1_000, 4_000)
         }
+        // A read must overtake the worker of a view beside its source.
+        Bug::BesideWithoutMark => Plan { gather_after: Some(ms(20)), ..plan.slow_views(OwnerPlan::simple()) },
         // A range must be reset after a mark.
         Bug::MarkSurvivesReset => {
             plan.slow_views(OwnerPlan { chores: vec![OwnerChore::TrimHistory], ..OwnerPlan::simple() })

@@ -61,6 +61,15 @@ impl Watermark {
         found
     }
 
+    /// The position in `[start, end)` of a source, if that is the same version for all keys.
+    pub fn version_in(&self, start: &Bytes, end: &Bytes) -> Option<Timestamp> {
+        let part = self.parts.get(self.parts.partition_point(|part| part.end <= *start))?;
+        match part.position {
+            Some(Position { after, step: None }) if part.start <= *start && *end <= part.end => Some(after),
+            _ => None,
+        }
+    }
+
     /// Whether this section has reached exactly this position in the whole range of a source.
     fn is_at(&self, (start, end): (&Bytes, &Bytes), at: &Position) -> bool {
         self.within(start, end).iter().all(|part| part.position.as_ref() == Some(at))
@@ -172,6 +181,17 @@ impl Watermarks {
         if let [only] = &mut self.sections[..]
             && (&only.start, &only.end) == view
         {
+            if let [part] = &mut only.parts[..]
+                && (&part.start, &part.end) == source
+            {
+                return part
+                    .position
+                    .as_mut()
+                    .filter(|position| *position == from)
+                    .map(|it| it.clone_from(to))
+                    .is_some();
+            }
+
             let is_at = only.is_at(source, from);
             if is_at {
                 only.set(source.0, source.1, to);

@@ -223,6 +223,14 @@ bugs! {
     MarkBeforeDelivery = "mark-before-delivery";
     /// A delivery mark also counts for a range of the view that was reset.
     MarkSurvivesReset = "mark-survives-reset";
+    /// A view takes the attached effects of a write although it lacks earlier changes.
+    AttachedOutOfStep = "attached-out-of-step";
+    /// A view takes attached effects that were derived from another version than the write replaces.
+    AttachedToAnotherVersion = "attached-to-another-version";
+    /// Attached effects leave the position of their view, so a worker can deliver them again.
+    AttachedKeepsPosition = "attached-keeps-position";
+    /// A read takes a view beside its source for current, whatever the delivery mark says.
+    BesideWithoutMark = "beside-without-mark";
     /// The index of live keys ignores a new value of a dead key, so scans skip its row.
     RevivedKeySkipped = "revived-key-skipped";
     /// A scan skips the keys that are dead by now, although it reads at an earlier version.

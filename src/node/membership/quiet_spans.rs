@@ -174,7 +174,10 @@ impl Member {
         if let Some(board) = self.view_boards.get(view, source)
             && let Some(replica) = self.replicas().get(source)
         {
-            board.note_reader(replica.state().last_timestamp);
+            let state = replica.state();
+            if !state.is_in_step(view, self.last_recovery_ms()) {
+                board.note_reader(state.last_timestamp);
+            }
         }
     }
 

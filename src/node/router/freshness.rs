@@ -8,6 +8,7 @@
 //!
 //! A range of the view gets no update for changes that leave it as it is. A reader that finds its replica behind
 //! therefore asks the view's workers which versions the replica really lacks (`view_spans`).
+//! A replica that shares its log with the source reads the delivery mark there instead.
 //!
 //! A read of one owner's rows in a local view needs proofs over only a few shards, usually one (`local_views`).
 //!
@@ -303,7 +304,8 @@ impl Freshness {
 
         loop {
             applied.borrow_and_update();
-            if proof.is_reached_by(&sections(&shard.state()), upto) {
+            if proof.is_reached_by(&sections(&shard.state()), upto) || self.is_marked_beside(entry, proof, shard, upto)
+            {
                 return true;
             }
             if shard.has_ended() {
@@ -327,6 +329,20 @@ impl Freshness {
                 }
             }
         }
+    }
+
+    /// Whether the delivery marks of the sources beside a replica show that it has reached the proof. That needs no spans.
+    fn is_marked_beside(&self, entry: &TableEntry, proof: &Proof, shard: &Shard, upto: Timestamp) -> bool {
+        let directory = self.member.directory();
+        let recovery_ms = self.member.last_recovery_ms();
+        let sources = entry.descriptor.view.as_ref().filter(|view| !view.has_cuts()).map(|view| &view.sources[..]);
+        let Some(source) = sources.and_then(|sources| directory.table(*sources.first()?)) else { return false };
+
+        proof.newest.iter().all(|(range, at)| {
+            let is_of_source = range.start.starts_with(&source.descriptor.id.0.to_be_bytes());
+            let replica = is_of_source.then(|| self.member.replicas().get(source.shards.locate(&range.start).id));
+            replica.flatten().is_some_and(|it| shard.has_changes_beside(&it, range, upto.min(*at), recovery_ms))
+        })
     }
 
     /// Gets further spans for a waiting reader. Returns whether the proof has spans of all its sources.

@@ -119,7 +119,7 @@ impl Proof {
     }
 
     fn oldest_position(&self, section: &Watermark, source: &KeyRange) -> Option<Timestamp> {
-        if let Some(position) = single_position(section, source) {
+        if let Some(position) = section.version_in(&source.start, &source.end) {
             return Some(self.end_of_span(section, source, position));
         }
         section.within(&source.start, &source.end).into_iter().map(|part| part.position.unwrap_or_default().after).min()
@@ -135,7 +135,7 @@ impl Proof {
         let mut advanced = state.watermarks.clone();
         for section in sections(state).iter() {
             for (source, at) in &self.newest {
-                let Some(position) = single_position(section, source) else { continue };
+                let Some(position) = section.version_in(&source.start, &source.end) else { continue };
                 let reached = self.end_of_span(section, source, position).min(*at);
                 if position < reached {
                     let view = (&section.start, &section.end);
@@ -149,7 +149,7 @@ impl Proof {
 
     /// Whether a section has the effects of all changes in a range of a source up to a version.
     pub(super) fn shows(&self, section: &Watermark, source: &KeyRange, version: Timestamp) -> bool {
-        match single_position(section, source) {
+        match section.version_in(&source.start, &source.end) {
             Some(position) => position >= version || self.end_of_span(section, source, position) >= version,
             // No span begins while the range copies or searches the source, or after a merge of the source.
             None => has_reached(section, source, version),
@@ -164,15 +164,6 @@ impl Proof {
             source.end <= spans.source.end && spans.continue_from(&section.start, &section.end, position)
         });
         leading_on.fold(position, |reached, spans| reached.max(spans.upto))
-    }
-}
-
-/// The position of a section in a range of a source, if that is the same version for all keys.
-fn single_position(section: &Watermark, source: &KeyRange) -> Option<Timestamp> {
-    let part = section.parts.get(section.parts.partition_point(|part| part.end <= source.start))?;
-    match part.position {
-        Some(Position { after, step: None }) if part.start <= source.start && source.end <= part.end => Some(after),
-        _ => None,
     }
 }
 

@@ -12,7 +12,7 @@ use trivet_base::types::{Error, Kind, Outcome, Rank, Reason, Result, ShardDescri
 use trivet_shard::transactions::{
     Ballot, Coordinating, Decide, Decided, KeyAdmission, KeyClaim, TransactionStep, Vote, check_clocks, seniority,
 };
-use trivet_shard::{Command, Shard};
+use trivet_shard::{Command, Shard, attach_effects};
 
 use super::parts::{self, TransactionPart};
 use super::{Transactions, metrics};
@@ -126,11 +126,14 @@ impl Transactions {
                 guest.await_unlocked(&whole.write, None, deadline).await?;
             }
 
+            let all = Vec::from_iter([&**shard].into_iter().chain(guests.iter().map(Arc::as_ref)));
+            let attached = attach_effects(&all, &whole.write, deadline).await;
+
             let others = guests.iter().map(|guest| guest.id()).collect();
             let now = self.member.clock().stamp();
             let step = Some(Box::new(TransactionStep::Joint { others, now }));
             return shard
-                .transact(Command { step, ..whole.clone() }, deadline)
+                .transact(Command { step, attached, ..whole.clone() }, deadline)
                 .await
                 .inspect(|_| self.paths.carrier.increment(1));
         }

@@ -129,7 +129,7 @@ impl ViewWorker {
     }
 
     /// Whether a page that leads to this position may skip ranges.
-    fn may_skip(&self, feed: &ViewFeed, to: &Position) -> bool {
+    pub(super) fn may_skip(&self, feed: &ViewFeed, to: &Position) -> bool {
         let directory = self.maintenance.member.directory();
         let keeps_history = directory.descriptor(self.table).is_some_and(|source| source.history_ms >= HISTORY_MS_MIN);
         // A reset range is at version zero, so no span may begin there.

@@ -11,6 +11,7 @@ use trivet_base::runtime::{Instant, spawn};
 use trivet_base::types::{Epoch, Position, Timestamp};
 use trivet_shard::MarkCommand;
 
+use super::attaching::Stepping;
 use super::feed::ViewFeed;
 use super::worker::ViewWorker;
 use crate::peers::ask::ASK_TIMEOUT;
@@ -53,9 +54,15 @@ impl ViewWorker {
         }
         schedule.held_back = None;
 
-        // Without skipped ranges, the stored positions say everything.
+        // Without skipped ranges, the stored positions say everything. But only a mark brings an attached view in step.
         let is_due = schedule.proposed.is_none_or(|at| at + MARK_INTERVAL <= now);
-        if is_due && feeds.any(|feed| !feed.quiet.is_empty()) && self.propose_mark(epoch, delivered) {
+        let has_last_write = delivered >= self.shard.state().written.last();
+        let is_needed = match self.stepping() {
+            Stepping::Awaited if has_last_write => true,
+            Stepping::Behind if has_last_write => is_due,
+            _ => is_due && feeds.any(|feed| !feed.quiet.is_empty()),
+        };
+        if is_needed && self.propose_mark(epoch, delivered) {
             schedule.proposed = Some(now);
         }
     }

@@ -14,6 +14,7 @@
 //!   changes together to all ranges of the view that are at the same position in the source (`feed`), and slows down
 //!   under client load (`throttle`). `delivery` sends a page to the ranges that it changes, `marks` stores how far
 //!   all ranges have come, and `positions` finds out where they continue.
+//! - `attaching` lets the writes of a source carry their effects on a local view, so that its worker has none to send.
 //! - `rounds` maintains the views with cuts, which have no workers.
 //! - `expiry` deletes the expired rows of sources, so that they leave the views. `expiries` knows which are next.
 //! - `shards` sends commands to the shards of a view, and reads their watermarks.
@@ -29,6 +30,7 @@
 //!
 //! Out of scope: how fresh a replica of a view is, and reads of views (`router`).
 
+mod attaching;
 mod bad_documents;
 mod census;
 mod delivery;

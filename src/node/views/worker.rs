@@ -43,6 +43,7 @@ use trivet_client::bulk::is_history_gone;
 use trivet_projection::BadDocuments;
 use trivet_shard::Shard;
 
+use super::attaching::{Attaching, Stepping};
 use super::bad_documents::{STOPPED_WAIT, Stops};
 use super::feed::{LostRange, ViewFeed, join};
 use super::lag::WorkerProgress;
@@ -69,6 +70,8 @@ const BUILDING_WAIT: Duration = Duration::from_millis(500);
 const RECHECKED_RANGES: usize = 4;
 /// Pause of a lagging feed while this node's replica of the source has not applied the feed's next changes yet.
 const BEHIND_WAIT: Duration = Duration::from_millis(10);
+/// Time between two steps while the writes carry their effects. A step then only renews the quiet spans.
+const IN_STEP_WAIT: Duration = Duration::from_millis(50);
 /// Pause after a failure.
 const RETRY_WAIT: Duration = Duration::from_millis(100);
 /// Pause after shards have changed.
@@ -101,6 +104,7 @@ pub(super) struct ViewWorker {
     pub(super) range: KeyRange,
     pub(super) board: Arc<WorkerBoard>,
     pub(super) marks: Mutex<MarkSchedule>,
+    pub(super) attaching: Mutex<Attaching>,
     /// The position of the slowest feed.
     progress: WorkerProgress,
     throttle: Throttle,
@@ -161,6 +165,7 @@ pub(super) async fn run(
             expiring_after,
             range: state.range(),
             marks: Mutex::default(),
+            attaching: Mutex::default(),
             board: board.clone(),
             progress: progress.clone(),
             throttle,
@@ -228,7 +233,17 @@ impl ViewWorker {
                 return Ok(());
             }
 
+            let lost = Vec::from_iter(ready.iter_mut().flat_map(|feed| self.pass_attached(feed)));
+            if !lost.is_empty() {
+                ready.retain(|feed| !feed.views.is_empty());
+                running.push(self.request_positions(lost, RANGE_WAIT));
+            }
+
             join(&mut ready);
+            if let ([feed], true) = (&ready[..], running.is_empty()) {
+                self.keep_attached(epoch, feed);
+            }
+
             // Start the lagging feeds first, because the others wait for them.
             ready.sort_by_key(|feed| feed.position.after);
             let mut waiting = Vec::new();
@@ -353,13 +368,26 @@ impl ViewWorker {
         let mut page_settings =
             self.throttle.page_settings(now, LoadCounts::of_replica(&self.shard), &feed.position, newest);
         if let (Some(last), None, false) = (feed.read, until, feed.is_far_behind) {
-            // This feed has caught up. Let changes collect, unless a reader waits for them.
-            self.pause_unless_awaited(feed.position.after, last, page_settings.gathers_until(last, feed.views.len()))
-                .await;
+            // This feed has caught up. Let changes collect, unless a reader or a writer waits for them.
+            let latest = match self.stepping() {
+                Stepping::Detached | Stepping::Behind => page_settings.gathers_until(last, feed.views.len()),
+                Stepping::Awaited => last,
+                Stepping::InStep => last + IN_STEP_WAIT,
+            };
+            self.pause_unless_awaited(feed.position.after, last, latest).await;
         }
 
+        // The view may have the next changes already, also those that end the wait for a page.
         let began = self.maintenance.member.clock().now();
-        let (mut changes, mut to) = self.page(&feed, page_settings.limits, until).await?;
+        let page = match self.attached_until(&feed) {
+            Some(_) => None,
+            None => Some(self.page(&feed, page_settings.limits, until).await?),
+        };
+        let Some((mut changes, mut to)) = page.filter(|_| self.attached_until(&feed).is_none()) else {
+            event.ready.push(ViewFeed { is_far_behind: false, read: Some(began), ..feed });
+            return Ok(event);
+        };
+
         if changes.is_empty() && to == feed.position && !self.owes_updates(&feed) {
             if until.is_some() {
                 // The previous leader of the source shard has already sent these changes to other ranges, but this

@@ -27,6 +27,7 @@ impl Contributor {
         elements: &[Element<'a>],
         findings: &mut Findings,
     ) -> Result<()> {
+        part.sums.reserve(2 * self.measures.len() + self.declared.group_by.len());
         for (place, measure) in self.measures.iter().enumerate() {
             let function = match measure {
                 Measure::CountDistinct(path) => {
@@ -65,7 +66,7 @@ impl Contributor {
             if let Some((order, raw)) =
                 extreme(input, path, values, matches!(function, Function::Max(_)), self.edition)?
             {
-                let members = key::in_group(&part.group, key::members_of(shared.unwrap_or(place)));
+                let members = key::in_group(&part.group, &key::members_of(shared.unwrap_or(place)));
                 let number = self.number_in_keys.as_bytes();
                 let piece = input.piece.map(|piece| format!("#{piece}")).unwrap_or_default();
                 let rest = [&members[..], order.as_bytes(), piece.as_bytes(), number, b"/", input.key].concat();

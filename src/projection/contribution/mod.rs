@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use smallvec::SmallVec;
 use trivet_base::types::{self, Edition, percent_encoded};
 
 use super::aggregates::Measure;
@@ -18,7 +19,7 @@ use super::gap_finder::GapFinder;
 use super::group_keys::visible_rest;
 use super::key::{self, VIEW_KEY_BYTES_MAX};
 use super::number_texts::unsorted_text;
-use super::order::{canonical_json, ordering, sort_value_in};
+use super::order::{canonical_json, ordering, push_ordering, sort_value_in};
 use super::source::{PartitionValue, Source};
 use super::source_expressions::{DocumentRun, EvaluatedDocument, SourceExpressions, partition_path};
 use super::spelling::Spelling;
@@ -31,6 +32,8 @@ pub(crate) use aggregates::shared_members;
 const REST_BYTES_USUAL: usize = 80;
 /// Longest encoded values of a group, in bytes. The key of its visible row contains them three times.
 const GROUP_BYTES_MAX: usize = 1_000;
+/// Maximum number of operations in all expressions of a source that counts as quick.
+const QUICK_OPERATIONS_MAX: usize = 512;
 
 /// An error says why a document is bad. It names fields and contains no values.
 type Result<T> = std::result::Result<T, String>;
@@ -175,6 +178,14 @@ impl Contributor {
         self.declared.has_plain_tag() && (self.declared.group_by.is_empty() || self.sorted_groups.is_some())
     }
 
+    /// See [`Projector::is_quick`](crate::Projector::is_quick).
+    pub fn is_quick(&self) -> bool {
+        let operations: Option<usize> = self.expressions.iter().map(|expression| expression.operations_max()).sum();
+        self.declared.has_plain_tag()
+            && !self.reads_versions()
+            && operations.is_some_and(|it| it <= QUICK_OPERATIONS_MAX)
+    }
+
     /// The tag that the field `partition_by` gives, whether or not the document belongs to the view.
     pub fn plain_tag(&self, value: &[u8]) -> Option<String> {
         let scalar = scalar_of(Document::parse(value).ok()?.raw(&self.declared.partition_by)?)?;
@@ -234,7 +245,7 @@ impl Contributor {
             let mut part =
                 Contribution { tag: tag.into(), group: group.into(), rows: Vec::new(), count, sums: Vec::new() };
             // The key of a group's hidden row of totals must not be too long either.
-            check_key(&part.tag, &key::in_group(&part.group, key::totals()))?;
+            check_key(&part.tag, &key::in_group(&part.group, key::TOTALS))?;
             input.fields.turn_to(elements.first());
             match self.kind {
                 Kind::Rekeyed => self.add_visible_rows(&mut part, &input, &elements)?,
@@ -258,7 +269,7 @@ impl Contributor {
         for element in elements {
             input.fields.turn_to(Some(&element));
             let values = self.partition.iter().map(|value| value.text(input, &element, self.edition));
-            let mut values = match values.collect::<Result<Vec<Cow<'a, str>>>>() {
+            let mut values = match values.collect::<Result<SmallVec<[Cow<'a, str>; 2]>>>() {
                 Ok(values) => values,
                 Err(why) => {
                     input.fields.note_flaw(why);
@@ -275,7 +286,7 @@ impl Contributor {
                 values.push(canonical_json(value, self.edition));
             }
 
-            let values: Vec<&str> = values.iter().map(|value| &**value).collect();
+            let values: SmallVec<[&str; 2]> = values.iter().map(|value| &**value).collect();
             let mut tag = key::tag_of_values(&values);
             if !self.declared.group_by.is_empty() && tag.len() > GROUP_BYTES_MAX {
                 return Err(format!("its values in partition_by and group_by have more than {GROUP_BYTES_MAX} bytes"));
@@ -344,7 +355,7 @@ impl Contributor {
 
                 let sorted = sort_value_in(order, &written, self.edition);
                 rest.push(':');
-                rest.push_str(&order_of(&sorted, order.descending, &order.path)?);
+                push_ordering(&mut rest, &sorted, order.descending).ok_or_else(|| too_many_digits(&order.path))?;
                 spellings.extend(Spelling::between(place, &written, &sorted).map(|spelling| spelling.encode()));
             }
 
@@ -391,5 +402,9 @@ fn check_key(tag: &[u8], rest: &[u8]) -> Result<()> {
 }
 
 pub(crate) fn order_of(scalar: &Scalar<'_>, descending: bool, path: &str) -> Result<String> {
-    ordering(scalar, descending).ok_or_else(|| format!("the field {path} has too many digits to order rows by it"))
+    ordering(scalar, descending).ok_or_else(|| too_many_digits(path))
+}
+
+fn too_many_digits(path: &str) -> String {
+    format!("the field {path} has too many digits to order rows by it")
 }

@@ -318,6 +318,19 @@ impl Expression {
         }
     }
 
+    /// The number of operations that an evaluation makes at most. `None` if it loops, or can multiply the size of a text.
+    pub fn operations_max(&self) -> Option<usize> {
+        let mut operations = Some(0);
+        self.root.visit(&mut |node| {
+            operations = match node.operation {
+                Operation::Walk(_) | Operation::Matches(_) => None,
+                Operation::Call(Function::Matches | Function::Replace | Function::Split) => None,
+                _ => operations.map(|count| count + 1),
+            };
+        });
+        operations
+    }
+
     /// An expression with the place and the rules of this one.
     pub(super) fn with_root(&self, root: Node) -> Expression {
         Expression { root, dialect: self.dialect, place: self.place.clone(), mistake: None }

@@ -3,6 +3,7 @@
 use std::borrow::{Borrow, Cow};
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
+use std::fmt::Write as _;
 use std::ops::Deref;
 use std::rc::Rc;
 
@@ -16,6 +17,8 @@ use crate::exact_number::ExactNumber;
 
 /// Maximum depth of a value that an expression reads or returns. Each level parses its text again.
 const VALUE_DEPTH_MAX: usize = 32;
+/// Memory reserved at once for the JSON of a value, in bytes. It holds a time in milliseconds.
+const JSON_BYTES_USUAL: usize = 16;
 
 /// A value. A clone shares its texts and elements.
 #[derive(Clone, Debug, Default)]
@@ -157,7 +160,7 @@ impl<'a> Value<'a> {
 
     /// The JSON text. `None` if JSON has no such value, or if the text would exceed `bytes_max`.
     pub fn to_json(&self, bytes_max: usize) -> Option<String> {
-        let mut json = String::new();
+        let mut json = String::with_capacity(JSON_BYTES_USUAL);
         self.write_json(&mut json, bytes_max, 0)?;
         (json.len() <= bytes_max).then_some(json)
     }
@@ -169,6 +172,8 @@ impl<'a> Value<'a> {
 
         match self {
             Value::Unknown | Value::Null => json.push_str("null"),
+            Value::Int(number) => write!(json, "{number}").ok()?,
+            Value::Decimal(number) => write!(json, "{number}").ok()?,
             Value::Text(text) if text.len() > bytes_max => return None,
             Value::Text(text) => push_text(json, text),
             Value::Time(_) => push_text(json, &self.formatted()?),

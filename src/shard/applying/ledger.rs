@@ -53,6 +53,8 @@ pub(crate) struct ApplyBatch<'a> {
     pub late: Batch,
     /// The number of applied commands, for a metric.
     pub commands: usize,
+    /// The number of times that a view has taken attached effects, for a metric.
+    pub attached: usize,
 }
 
 impl ApplyBatch<'_> {
@@ -88,7 +90,7 @@ pub(crate) struct Ledger {
     /// The checksum marks among the unpublished entries: name, log index and state.
     marks: Vec<(u64, u64, State)>,
     /// The cached groups, if the shard belongs to an aggregate.
-    groups: views::Groups,
+    pub groups: views::Groups,
 }
 
 impl Ledger {
@@ -302,7 +304,7 @@ impl Ledger {
                 self.apply_joint(command, (others, *now), stamped, neighbours, work)
             }
             (Some(step), _) => self.apply_step(command, step, stamped, work),
-            (None, _) => self.apply_write(command, proposal, work),
+            (None, neighbours) => self.apply_write(command, proposal, neighbours, work),
         }
     }
 
@@ -311,6 +313,7 @@ impl Ledger {
         &mut self,
         command: &Command,
         proposal: &Proposal,
+        neighbours: Option<&mut Neighbours<'_>>,
         work: &mut ApplyBatch<'_>,
     ) -> storage::Result<Verdict> {
         let write = &command.write;
@@ -340,6 +343,12 @@ impl Ledger {
         }
 
         // From here on, the outcome is final: it is stored in the same batch as the versions.
+        if let Some(neighbours) = neighbours {
+            let mut attached = Vec::new();
+            self.check_attached(command, &versions, &mut work.scratch, &mut attached)?;
+            self.apply_attached((write, &attached), timestamp, neighbours, work)?;
+        }
+
         let carry = proposal.versions_carry_outcomes && outcomes::is_carried(write, timestamp);
         let origin = write.request.filter(|_| carry).map(|request| Origin { request, fingerprint });
         self.store_versions(timestamp, versions, origin.as_ref(), work)?;
@@ -453,7 +462,7 @@ impl Ledger {
     }
 
     /// Applies a proposal at this log index, under the members that the entry `members_at` has set. Adds one outcome for
-    /// each command, and for each step of a split or merge. A guest needs its `neighbours` for joint transactions.
+    /// each command, and for each step of a split or merge. A guest needs its `neighbours` for joint transactions and attached effects.
     pub fn apply(
         &mut self,
         proposal: &Proposal,

@@ -40,6 +40,7 @@ pub struct ShardMachine {
     clock: Clock,
     home: Home,
     commands_applied: ::metrics::Counter,
+    attached_updates: ::metrics::Counter,
 }
 
 /// When a storage batch ends.
@@ -65,7 +66,8 @@ impl ShardMachine {
         let guests = if is_carrier { Some(Arc::new(Guests::load(&*engine, shard, own.state.joint_at)?)) } else { None };
         let recent = Budgeted::new(&budget::OUTCOMES, empty_cache(&own, guests.as_deref()));
         let commands_applied = ::metrics::counter!(metrics::COMMANDS_APPLIED);
-        Ok(ShardMachine { engine, own, guests, recent, clock, home, commands_applied })
+        let attached_updates = ::metrics::counter!(metrics::ATTACHED_UPDATES);
+        Ok(ShardMachine { engine, own, guests, recent, clock, home, commands_applied, attached_updates })
     }
 
     /// The state shared with readers.
@@ -100,6 +102,7 @@ impl ShardMachine {
             events: Vec::new(),
             late: Batch::new(),
             commands: 0,
+            attached: 0,
         };
         let mut guests = self.guests.as_deref().map(Guests::begin);
 
@@ -125,7 +128,7 @@ impl ShardMachine {
             }
         }
 
-        let ApplyBatch { mut batch, mut created, events, mut late, commands, scratch, recent, .. } = work;
+        let ApplyBatch { mut batch, mut created, events, mut late, commands, attached, scratch, recent, .. } = work;
         let is_full = scratch.is_full();
         drop(scratch);
 
@@ -156,6 +159,7 @@ impl ShardMachine {
         self.home.notify(events);
         recent.trim();
         self.commands_applied.increment(commands as u64);
+        self.attached_updates.increment(attached as u64);
         Ok(all)
     }
 }

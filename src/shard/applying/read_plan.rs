@@ -79,6 +79,10 @@ impl ReadPlan {
             Some(ViewCommand::Reset(_)) | None => {}
         }
 
+        for view in command.attached.iter().flat_map(|attached| &attached.views) {
+            self.add_effects(&view.view.0.to_be_bytes(), &view.effects, |_| false);
+        }
+
         // A round also looks for its own earlier versions of the visible rows.
         if let Some(RoundCommand { view, action: RoundAction::Update { effects, .. }, .. }) = command.round.as_deref() {
             self.add_effects(&view.0, effects, |key| !hides(key));

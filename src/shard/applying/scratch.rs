@@ -1,9 +1,10 @@
 //! The state that the commands of one storage batch see: their own versions on top of the stored ones.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use smallvec::SmallVec;
 use trivet_base::runtime::block_in_place;
 use trivet_base::types::Timestamp;
 use trivet_storage::mvcc::Version;
@@ -11,6 +12,9 @@ use trivet_storage::prefetch::{BatchReader, ReadPlanner};
 use trivet_storage::{self as storage, Engine, Reader, Spill, mvcc};
 
 use crate::applying::work_limits::BATCH_WORK_BYTES_MAX;
+
+/// Number of lookups whose results a batch keeps.
+const LOOKED_UP_MAX: usize = 4;
 
 /// The state as the commands of one batch see it: versions written by earlier commands of the batch, on top of the
 /// stored ones.
@@ -21,7 +25,9 @@ pub struct Scratch<'a> {
     written: Vec<(Bytes, Version)>,
     /// The versions that the batch has written to each key, oldest first. All of them are kept, because a rollback may
     /// restore a version that a later command has replaced.
-    found: BTreeMap<Bytes, Vec<Version>>,
+    found: BTreeMap<Bytes, SmallVec<[Version; 1]>>,
+    /// The stored versions that the last lookups have found. One command often needs a key several times.
+    looked_up: VecDeque<(Bytes, Option<Version>)>,
     /// Holds every value that stays in use until the batch is stored.
     pub spill: Spill<'a>,
     /// The size of the values that writes have read or reported. Each command adds the same amount on all replicas, so
@@ -48,6 +54,7 @@ impl<'a> Scratch<'a> {
             reader: BatchReader::new(reader),
             written: Vec::new(),
             found: BTreeMap::new(),
+            looked_up: VecDeque::new(),
             spill: Spill::new(reader),
             read_bytes: 0,
         }
@@ -95,7 +102,19 @@ impl<'a> Scratch<'a> {
             return Ok(Some(version.clone()));
         }
 
-        self.reader.newest(key, at)
+        if at != Timestamp::MAX {
+            return self.reader.newest(key, at);
+        }
+
+        if let Some((_, stored)) = self.looked_up.iter().rfind(|(known, _)| known == key) {
+            return Ok(stored.clone());
+        }
+        let stored = self.reader.newest(key, at)?;
+        if self.looked_up.len() == LOOKED_UP_MAX {
+            self.looked_up.pop_front();
+        }
+        self.looked_up.push_back((key.clone(), stored.clone()));
+        Ok(stored)
     }
 }
 

@@ -108,13 +108,16 @@ impl Guests {
     /// Publishes the guests of an installed snapshot.
     pub(crate) fn replace(
         &self,
-        installed: Vec<(ShardId, State)>,
+        mut installed: Vec<(ShardId, State)>,
         joint_at: u64,
         engine: &dyn Engine,
         now: Instant,
     ) -> storage::Result<()> {
         let mut ledgers = self.ledgers.lock();
         *self.joints.lock() = Joints::since(joint_at);
+
+        // Views come first, as in `LockedGuests::publish`.
+        installed.sort_by_key(|(_, state)| state.watermarks.is_empty());
         for (shard, state) in installed {
             let state = state.with_pending(engine)?;
             ledgers.entry(shard).or_insert_with(|| Ledger::new(shard, state.clone())).replace(state, engine, now);
@@ -195,7 +198,7 @@ impl LockedGuests<'_> {
         self.touched.extend(ledger.open().then_some(piece.shard));
         let Piece { shard, proposal, .. } = piece;
         let is_joint = |command: &Command| matches!(command.step.as_deref(), Some(TransactionStep::Joint { .. }));
-        if proposal.commands.iter().any(is_joint) {
+        if proposal.commands.iter().any(|command| is_joint(command) || command.attached.is_some()) {
             // Take the guest out of the map, so that its commands can change the other guests too.
             let mut own = self.ledgers.remove(shard).expect("the guest was found above");
             let ledgers = &mut *self.ledgers;
@@ -271,6 +274,8 @@ impl LockedGuests<'_> {
 
     /// Publishes the states of the touched guests to their readers. Call it when the batch is written.
     pub fn publish(mut self, engine: &dyn Engine, now: Instant) {
+        // Views come first, because the delivery mark of a source tells readers that the view beside it has the effects.
+        self.touched.sort_by_key(|shard| self.ledgers.get(shard).is_none_or(|it| it.state.watermarks.is_empty()));
         for shard in &self.touched {
             if let Some(ledger) = self.ledgers.get_mut(shard) {
                 ledger.publish(engine, now);

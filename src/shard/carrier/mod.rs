@@ -24,7 +24,7 @@
 mod departure;
 mod guests;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 
 pub use departure::Departure;
 pub use guests::Guests;

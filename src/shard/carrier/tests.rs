@@ -22,13 +22,13 @@ use crate::transactions::TransactionStep;
 use crate::{Home, Record, State, other_owner, survivors};
 
 const CARRIER: ShardId = ShardId(9);
-const NOW_MS: u64 = 1_700_000_000_000;
+pub(crate) const NOW_MS: u64 = 1_700_000_000_000;
 /// The epoch of the first guests, and of the carrier when they have joined.
-const JOINED: Epoch = Epoch(3);
+pub(crate) const JOINED: Epoch = Epoch(3);
 
 /// One node with a replica of the carrier. Shard n owns all of table n.
-struct Node {
-    engine: Arc<dyn Engine>,
+pub(crate) struct Node {
+    pub engine: Arc<dyn Engine>,
     carrier: ShardMachine,
     index: u64,
 }
@@ -37,7 +37,7 @@ fn home() -> Home {
     Home { node: NodeId(1), incarnation: Incarnation(1), news: tokio::sync::mpsc::channel(1).0 }
 }
 
-fn layout(shard: u32) -> Layout {
+pub(crate) fn layout(shard: u32) -> Layout {
     Layout { table: TableId(shard), partitioning: Partitioning::Hash }
 }
 
@@ -126,7 +126,7 @@ impl Node {
         node
     }
 
-    fn with_guests() -> Node {
+    pub(crate) fn with_guests() -> Node {
         Node::with_guests_on(Memory::new().unwrap())
     }
 
@@ -136,9 +136,18 @@ impl Node {
         node
     }
 
-    fn apply(&mut self, proposal: &Proposal) -> Outcomes {
+    pub(crate) fn apply(&mut self, proposal: &Proposal) -> Outcomes {
         self.index += 1;
         apply(&mut self.carrier, self.index, proposal).unwrap()
+    }
+
+    pub(crate) fn restart(&mut self) {
+        self.carrier = open(&self.engine, CARRIER, TableId::CARRIERS, side::carrier_range(CARRIER));
+    }
+
+    pub(crate) fn state_of(&self, guest: ShardId) -> State {
+        let (_, shared) = self.carrier.guests().unwrap().all().into_iter().find(|(id, _)| *id == guest).unwrap();
+        State::clone(&shared.state.load())
     }
 
     fn counter(&self, shard: u32) -> Option<Bytes> {
@@ -167,7 +176,7 @@ impl Node {
 fn one_entry_changes_several_guests_and_repeats_get_their_first_outcomes() {
     let mut node = Node::with_guests();
     assert_eq!(sums(&node.apply(&pieces(&[(2, &[2, 3]), (1, &[1, 2])]))), [Ok(2), Ok(3), Ok(1), Ok(2)]);
-    node.carrier = open(&node.engine, CARRIER, TableId::CARRIERS, side::carrier_range(CARRIER));
+    node.restart();
     assert_eq!(sums(&node.apply(&pieces(&[(1, &[2, 4]), (2, &[1])]))), [Ok(2), Ok(3), Ok(1)]);
     let started: Vec<ShardId> = survivors(&*node.engine).unwrap().iter().map(|record| record.shard).collect();
     assert_eq!(started, [CARRIER], "the former replicas of the guests have ended");
@@ -290,7 +299,7 @@ fn a_claimed_guest_refuses_joint_transactions_until_its_link_is_dropped() {
     node.install(&leader).unwrap();
     assert_eq!(sums(&node.apply(&joint(4))), [Err(Reason::WrongEpoch)]);
     assert_eq!(sums(&node.apply(&joint(6))), [Ok(2)]);
-    node.carrier = open(&node.engine, CARRIER, TableId::CARRIERS, side::carrier_range(CARRIER));
+    node.restart();
     assert_eq!(sums(&node.apply(&claim)), [Err(Reason::PreconditionFailed)]);
 
     // So does a fenced guest, until the node knows the revision of the fence.

@@ -4,11 +4,16 @@
 //! says that every effect up to a version is applied. So a range with an earlier position has no effects in between,
 //! and the next worker continues at the mark. That stays true as long as positions only grow.
 
+use std::ops::Range;
+
 use bytes::Bytes;
 use trivet_base::keyspace::{KeyRange, Part};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{TableId, Timestamp};
 use trivet_wire::proto::internal as log;
+
+use crate::handle::Shard;
+use crate::state::State;
 
 /// Sets the mark of one view for the whole range of the shard.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,6 +51,8 @@ struct DeliveryMark {
     upto: Timestamp,
     /// A later recovery from a lost quorum voids the mark, because the view may have lost updates.
     recovery_ms: u64,
+    /// All changes after this version, up to `upto`, have carried their effects (`attached`).
+    attached_after: Timestamp,
 }
 
 /// The marks of one shard. Those of one view are in the order of their keys.
@@ -56,6 +63,21 @@ impl DeliveryMarks {
     /// The views that have a mark.
     pub fn views(&self) -> impl Iterator<Item = TableId> {
         self.0.iter().map(|mark| mark.view)
+    }
+
+    /// The versions over which only attached effects have moved the mark of exactly this range. The mark is their end.
+    pub fn attached(&self, view: TableId, recovery_ms: u64, source: &KeyRange) -> Option<Range<Timestamp>> {
+        self.of_range(view, recovery_ms, &source.start, &source.end).map(|mark| mark.attached_after..mark.upto)
+    }
+
+    fn of_range(&self, view: TableId, recovery_ms: u64, start: &Bytes, end: &Bytes) -> Option<&DeliveryMark> {
+        let is_current = |mark: &&DeliveryMark| mark.view == view && mark.recovery_ms == recovery_ms;
+        self.0.iter().filter(is_current).find(|mark| mark.source.start == *start && mark.source.end == *end)
+    }
+
+    /// Moves the mark of a view that was in step to a write whose effects the view has taken.
+    pub(crate) fn pass_attached(&mut self, view: TableId, at: Timestamp) {
+        self.0.iter_mut().filter(|mark| mark.view == view).for_each(|mark| mark.upto = mark.upto.max(at));
     }
 
     /// Divides a stored position of a view at the bounds of the marks. Each piece comes with its mark, if that is later.
@@ -94,13 +116,16 @@ impl DeliveryMarks {
         // A mark never falls, because the changes before it may be trimmed.
         if !self.0.iter().any(|mark| mark.view == view && (mark.recovery_ms, mark.upto) > (recovery_ms, upto)) {
             self.0.retain(|mark| mark.view != view);
-            self.0.push(DeliveryMark { view, source, upto, recovery_ms });
+            self.0.push(DeliveryMark { view, source, upto, recovery_ms, attached_after: upto });
         }
     }
 
     /// The marks of one half of a split.
     pub(crate) fn within(&self, half: &KeyRange) -> DeliveryMarks {
-        let within = |mark: &DeliveryMark| Some(DeliveryMark { source: mark.source.intersection(half)?, ..*mark });
+        // Earlier attached effects may lie in the slots of the other half.
+        let within = |mark: &DeliveryMark| {
+            Some(DeliveryMark { source: mark.source.intersection(half)?, attached_after: mark.upto, ..*mark })
+        };
         DeliveryMarks(self.0.iter().filter_map(within).collect())
     }
 
@@ -116,6 +141,7 @@ impl DeliveryMarks {
             end: mark.source.end.clone(),
             upto: mark.upto.0,
             recovery_ms: mark.recovery_ms,
+            attached_after: Some(mark.attached_after.0).filter(|&after| after != mark.upto.0),
         };
         self.0.iter().map(mark).collect()
     }
@@ -126,8 +152,47 @@ impl DeliveryMarks {
             source: KeyRange::new(mark.start, mark.end),
             upto: Timestamp(mark.upto),
             recovery_ms: mark.recovery_ms,
+            attached_after: Timestamp(mark.attached_after.unwrap_or(mark.upto)),
         };
         DeliveryMarks(marks.into_iter().map(mark).collect())
+    }
+}
+
+impl State {
+    /// For a source: the version up to which all ranges of a view have the effects of this shard. `None` without a mark.
+    pub fn delivered_to(&self, view: TableId, recovery_ms: u64) -> Option<Timestamp> {
+        let mark = self.delivery_marks.of_range(view, recovery_ms, &self.start, &self.end)?.upto;
+        Some(if mark >= self.written.last() { self.resolved() } else { mark })
+    }
+
+    /// For a source: whether a view has all its changes, and no lock will add an earlier one than the next write.
+    pub fn is_in_step(&self, view: TableId, recovery_ms: u64) -> bool {
+        self.delivered_to(view, recovery_ms) == Some(self.last_timestamp)
+    }
+
+    /// For a shard of a view: its position in a range of a source, if that is one version for all keys of both. `None`
+    /// also while it copies the source, because a mark then says nothing about it.
+    pub fn position_in(&self, source: &KeyRange) -> Option<Timestamp> {
+        let [section] = &self.watermarks.borrowed_sections(&self.start, &self.end)[..] else { return None };
+        section.version_in(&source.start, &source.end).filter(|&position| position > Timestamp::ZERO)
+    }
+}
+
+impl Shard {
+    /// Whether this replica of a view has the changes of a range up to a version, by the mark of its replica of `source`.
+    ///
+    /// Both must be guests of one replica. The log has the mark after the effects, so the view has them here too.
+    pub fn has_changes_beside(&self, source: &Shard, range: &KeyRange, upto: Timestamp, recovery_ms: u64) -> bool {
+        // The state machine publishes a view before its source, so read the source first.
+        let marked = source.shared.state.load();
+        let view = self.shared.state.load();
+
+        let is_delivered = marked.delivered_to(view.table, recovery_ms) >= Some(upto);
+        let is_beside = self.shares_group_with(source) && marked.owns_all(&range.start, &range.end);
+        (is_delivered || planted::is(Bug::BesideWithoutMark))
+            && is_beside
+            && view.position_in(range).is_some()
+            && !self.has_ended()
     }
 }
 

@@ -167,6 +167,12 @@ impl Shard {
         tail.hold(after, self.state().last_timestamp, self.clock.now());
     }
 
+    /// Keeps the recent changes in memory as if a consumer had asked for those after this version.
+    pub fn note_consumer(&self, after: Timestamp) {
+        let mut tail = self.shared.tail.lock();
+        tail.note_consumer(after, self.state().last_timestamp, self.clock.now());
+    }
+
     /// The proof of age that a page may state, and the position that the page must reach to state it. While keys of the
     /// range are locked, the result is older than the given proof.
     fn covered_by(&self, proof: AgeProof, request: &FollowRequest) -> Option<(AgeProof, Timestamp)> {

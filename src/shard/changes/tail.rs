@@ -134,7 +134,7 @@ impl Tail {
     /// consumer has needed lately. `now_at` is the timestamp of the applied state.
     pub fn hold(&mut self, position: Timestamp, now_at: Timestamp, now: Instant) {
         self.held_until = Some(now + HOLD_LASTS);
-        self.note_consumer(position, now_at, now).release(position, now);
+        self.buffer_for(position, now_at, now).release(position, now);
     }
 
     /// Releases the changes that no consumer has needed lately, unless the tail is held.
@@ -145,7 +145,11 @@ impl Tail {
     }
 
     /// Records the position of a consumer. The first call starts the tail.
-    fn note_consumer(&mut self, position: Timestamp, now_at: Timestamp, now: Instant) -> &mut TailBuffer {
+    pub fn note_consumer(&mut self, position: Timestamp, now_at: Timestamp, now: Instant) {
+        self.buffer_for(position, now_at, now);
+    }
+
+    fn buffer_for(&mut self, position: Timestamp, now_at: Timestamp, now: Instant) -> &mut TailBuffer {
         let kept = self.kept.get_or_insert_with(|| {
             let commands = VecDeque::new();
             TailBuffer {
@@ -228,7 +232,7 @@ impl Tail {
         now: Instant,
         bytes_max: usize,
     ) -> Option<(Vec<Arc<AppliedChanges>>, bool)> {
-        let kept = self.note_consumer(position, now_at, now);
+        let kept = self.buffer_for(position, now_at, now);
         if position < kept.from {
             return None;
         }

@@ -8,6 +8,7 @@ use trivet_base::types::{
 };
 use trivet_wire::proto::internal as log;
 
+use crate::attached::AttachedEffects;
 use crate::changes::marks::MarkCommand;
 use crate::feeds::FeedCommand;
 use crate::owners::state::OwnerCommand;
@@ -51,6 +52,9 @@ pub struct Command {
     /// A new delivery mark. If it is set, `write` is empty.
     #[doc(hidden)]
     pub delivered: Option<Box<MarkCommand>>,
+    /// The effects of `write` on local views. They are no part of the fingerprint.
+    #[doc(hidden)]
+    pub attached: Option<Box<AttachedEffects>>,
 }
 
 /// Settings on which the effect of a write depends. They travel in the log, so all replicas use the same. They are no
@@ -121,6 +125,7 @@ impl Command {
             round: self.round.as_ref().map(|command| Box::new(command.to_log())),
             owner: self.owner.as_ref().map(|command| Box::new(command.to_log())),
             delivered: self.delivered.as_ref().map(|command| Box::new(command.to_log())),
+            attached: self.attached.as_ref().map(|attached| Box::new(attached.to_log())),
             feed: self.feed.as_ref().map(|command| Box::new(command.to_log())),
         }
     }
@@ -150,6 +155,7 @@ impl Command {
             round: command.round.map(|command| RoundCommand::from_log(*command).map(Box::new)).transpose()?,
             owner: command.owner.map(|command| OwnerCommand::from_log(*command).map(Box::new)).transpose()?,
             delivered: command.delivered.map(|command| Box::new(MarkCommand::from_log(*command))),
+            attached: command.attached.map(|attached| Box::new(AttachedEffects::from_log(*attached))),
             feed: command.feed.map(|command| FeedCommand::from_log(*command).map(Box::new)).transpose()?,
             view: command.upkeep.map(|command| ViewCommand::from_log(*command)).transpose()?,
         })
@@ -210,6 +216,7 @@ impl Command {
         let view = self.view.as_ref().map_or(0, ViewCommand::bytes);
         conditions.chain(operations).chain(keys.iter().map(Bytes::len)).map(|bytes| bytes + 8).sum::<usize>()
             + view
+            + self.attached.as_deref().map_or(0, AttachedEffects::bytes)
             + self.round.as_deref().map_or(0, RoundCommand::bytes)
             + self.feed.as_deref().map_or(0, FeedCommand::bytes)
             + self.owner.as_deref().map_or(0, |command| command.to_log().encoded_len())

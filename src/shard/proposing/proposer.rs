@@ -237,7 +237,7 @@ fn has_only_plain_writes(proposal: &log::Proposal) -> bool {
         return proposal.pieces.iter().all(|piece| piece.proposal.as_ref().is_some_and(has_only_plain_writes));
     }
 
-    let is_plain = |command: &log::Command| !command.operations.is_empty() && command.step.is_none();
+    let is_plain = |it: &log::Command| !it.operations.is_empty() && it.step.is_none() && it.attached.is_none();
     !proposal.commands.is_empty() && proposal.commands.iter().all(is_plain)
 }
 
@@ -621,6 +621,7 @@ mod tests {
         assert!(is_plain_with(&|| PendingKind::Command(put())));
         assert!(!is_plain_with(&|| PendingKind::Command(log::Command { step: Some(Box::default()), ..put() })));
         assert!(!is_plain_with(&|| PendingKind::Command(log::Command { fence: 1, ..log::Command::default() })));
+        assert!(!is_plain_with(&|| PendingKind::Command(log::Command { attached: Some(Box::default()), ..put() })));
         assert!(!is_plain_with(&|| PendingKind::Checksum(1)));
     }
 }

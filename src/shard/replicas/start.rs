@@ -117,6 +117,7 @@ impl Shard {
             coordination: Default::default(),
             turns: Default::default(),
             covered: Default::default(),
+            attached: Default::default(),
         })
     }
 

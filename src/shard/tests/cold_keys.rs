@@ -58,7 +58,7 @@ fn a_plan_has_the_hidden_rows_that_a_view_update_reads() {
     let layout = views::layout(TableId(9));
     let changes = [
         RowChange::Put { rest: "row".into(), value: "{}".into() },
-        RowChange::Group { group: "".into(), label: "user".into(), told: Vec::new(), count: 1, sums: Vec::new() },
+        RowChange::Group { group: "".into(), label: "user".into(), told: [].into(), count: 1, sums: Vec::new() },
         RowChange::Merge { parts: vec!["user".into()], has_sole_members: false },
     ];
     let update = ViewUpdate {

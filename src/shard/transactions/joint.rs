@@ -39,7 +39,8 @@ impl Joints {
         self.by_table.get(&table).copied().unwrap_or(self.floor)
     }
 
-    fn note(&mut self, table: TableId, index: u64) {
+    /// Records that the entry at this index has involved a guest of the table, and another guest.
+    pub fn note(&mut self, table: TableId, index: u64) {
         if self.by_table.len() >= TABLES_MAX {
             *self = Joints::since(self.last);
         }
@@ -116,10 +117,12 @@ impl Ledger {
             return Ok(Err(refusal));
         }
 
+        let mut attached = Vec::new();
         for (number, (ledger, mut versions)) in all.iter_mut().zip(shares).enumerate() {
             neighbours.touched.extend(ledger.open().then_some(ledger.shard));
             neighbours.joints.note(ledger.state.table, neighbours.index);
             ledger.state.feeds.release(&command.settings);
+            ledger.check_attached(command, &versions, &mut work.scratch, &mut attached)?;
             let is_torn = number > 0 && planted::is(Bug::TornJoint);
             let at = ledger.advance(if is_torn { Timestamp::from_millis(version.millis() + 50) } else { version });
             versions.iter_mut().for_each(|(_, written)| written.timestamp = at);
@@ -130,6 +133,7 @@ impl Ledger {
         // The owner of the first key stores the outcome, as the coordinator of two phases does.
         let record = OutcomeRecord { fingerprint, decided: version, verdict: evaluated.verdict.clone() };
         all[0].store_outcome(anchor, write.request, record, false, work)?;
+        self.apply_attached((write, &attached), version, neighbours, work)?;
         Ok(evaluated.verdict)
     }
 }

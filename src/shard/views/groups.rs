@@ -71,7 +71,7 @@ impl Groups {
     }
 
     /// Prepares for an update at `timestamp`. `state` is the state before this update.
-    pub(super) fn advance(&mut self, state: &State, timestamp: Timestamp) {
+    pub(crate) fn advance(&mut self, state: &State, timestamp: Timestamp) {
         if self.valid_at != Some((state.epoch, state.last_timestamp)) {
             self.invalidate();
         }

@@ -52,7 +52,7 @@ pub use self::groups::Groups;
 pub use self::round_codec::decode_cut;
 pub(crate) use self::rounds::interim_versions;
 pub use self::rounds::{RoundAction, RoundCommand, RoundState};
-pub(crate) use self::update::first_read;
+pub(crate) use self::update::{first_read, write_effects};
 use crate::applying::outcomes::Verdict;
 use crate::applying::scratch::Scratch;
 use crate::state::State;
@@ -139,7 +139,7 @@ impl ViewCommand {
 }
 
 /// The outcome of a command and the versions that it writes, or an error of this node's storage.
-type ViewCommandResult = storage::Result<(Verdict, Vec<(Bytes, Version)>)>;
+pub(crate) type ViewCommandResult = storage::Result<(Verdict, Vec<(Bytes, Version)>)>;
 
 /// Evaluates one command at `timestamp`, which becomes the shard's last timestamp.
 pub fn decide(

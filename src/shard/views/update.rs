@@ -74,7 +74,7 @@ impl ViewUpdate {
 }
 
 /// Computes the versions that effects write in a range of the view.
-pub(super) fn write_effects(
+pub(crate) fn write_effects(
     effects: &[Effect],
     view: &(Bytes, Bytes),
     timestamp: Timestamp,

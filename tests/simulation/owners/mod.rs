@@ -146,3 +146,13 @@ fn a_local_view_is_as_fresh_as_a_global_one() {
         batch.floors(&[(&format!("chores of the kind {chore:?}"), 8)]);
     }
 }
+
+/// `TRIVET_SEEDS` selects other seeds.
+#[test]
+#[ignore = "slice simulation"]
+fn a_view_whose_rows_are_written_with_their_source_is_exact_and_fresh() {
+    let batch = Batch::of(driver::range("TRIVET_SEEDS").unwrap_or(0..40)).scenario(Scenario::AttachedEffects).run();
+    assert!(batch.failures.is_empty(), "{}", batch.report());
+    println!("{}", batch.report());
+    batch.floors(&[("attached effects under faults", 5_000), ("local reads under faults", 5_000)]);
+}

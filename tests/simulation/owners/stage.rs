@@ -16,7 +16,7 @@ use super::journal::Journal;
 use super::schema::{BUYER, ORDERS, PAYMENTS};
 use super::{OwnerPlan, judge};
 use crate::cluster::{Cluster, RunningNodes};
-use crate::counters::{LOCAL_READS, NOTICES, NodeCounters, RESETS};
+use crate::counters::{ATTACHED, LOCAL_READS, NOTICES, NodeCounters, RESETS};
 use crate::entropy::Random;
 use crate::invariants::Watch;
 use crate::nemesis::Nemesis;
@@ -128,9 +128,10 @@ pub async fn phases(seed: u64, plan: &Plan, owner_plan: &OwnerPlan, report: &Rep
 
     let recovered = CancellationToken::new();
     let faults = async {
-        let before = counters.sum(LOCAL_READS);
+        let [reads, attached] = [LOCAL_READS, ATTACHED].map(|name| counters.sum(name));
         nemesis.storm(&mut cluster, &mut watch).await;
-        (before..counters.sum(LOCAL_READS)).for_each(|_| report.count("local reads under faults"));
+        (reads..counters.sum(LOCAL_READS)).for_each(|_| report.count("local reads under faults"));
+        (attached..counters.sum(ATTACHED)).for_each(|_| report.count("attached effects under faults"));
 
         nemesis.heal(&mut cluster);
         recover(&mut cluster, &mut watch, &mut nemesis, report).await?;
