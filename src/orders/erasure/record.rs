@@ -13,7 +13,7 @@ use super::fields::KeptFields;
 use super::rows::{ErasedOrder, Erasure, Pass, users_of};
 use crate::archive::found_in;
 use crate::merchant::scans::{ScanProgress, TableScan};
-use crate::rows::reservation::digest_of;
+use crate::rows::digest::digest_of;
 use crate::rows::{document, keys};
 use crate::setup::made;
 use crate::{Shop, setup_hint};

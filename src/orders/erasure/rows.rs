@@ -14,7 +14,8 @@ use super::fields::KeptFields;
 use super::record;
 use crate::archive::found_in;
 use crate::changes::stock;
-use crate::rows::reservation::{Reservation, digest_of, erased_key, is_erased_key};
+use crate::rows::digest::digest_of;
+use crate::rows::reservation::{Reservation, erased_key, is_erased_key};
 use crate::rows::{document, keys};
 use crate::{Shop, archive};
 

@@ -5,7 +5,7 @@ use trivet_base::keyspace::{ending_in_slot, slot};
 use trivet_base::types::percent_encoded;
 use trivet_wire::orders::ids;
 
-use super::reservation::digest_of;
+use super::digest::digest_of;
 
 pub use trivet_wire::orders::ids::reservation;
 

@@ -14,6 +14,7 @@
 //!
 //! `upgrade::previous` describes the rows of earlier releases.
 
+pub mod digest;
 pub mod document;
 pub mod keys;
 pub mod reservation;

@@ -1,14 +1,12 @@
 //! The rows that reserve a business key and claim a request id.
 //!
-//! Both have a digest instead of the submission. So they are small, and say nothing about a person. The input of a digest
-//! is a part of the stored format.
+//! Both have a digest instead of the submission. So they are small, and say nothing about a person.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
-use sha2::{Digest as _, Sha256};
 use trivet_base::keyspace::{ending_in_slot, slot};
 use trivet_base::types::{Action, Result, Test, Timestamp, Transaction};
 use trivet_wire::orders::own_fields::{CREDIT_FIELD, with_sorted_fields};
@@ -16,6 +14,7 @@ use trivet_wire::orders::tables::{ORDER_KEYS, ORDERS};
 use trivet_wire::orders::{Amount, Change, NewOrder, Order, OwnFields, Status, Step, Submission};
 
 use crate::Shop;
+use crate::rows::digest::{Digest, digest_of};
 use crate::rows::{document, keys};
 use crate::upgrade::previous;
 
@@ -155,13 +154,6 @@ pub fn is_erased_key(business_key: &str) -> bool {
     business_key.len() == ERASED_KEY_BYTES && business_key.starts_with(ERASED_PREFIX)
 }
 
-/// The digest of some texts, in hexadecimal digits.
-pub fn digest_of(texts: &[&str]) -> String {
-    let mut digest = Digest(Sha256::new());
-    texts.iter().for_each(|text| digest.add(text));
-    digest.finish()
-}
-
 fn claim_of(submission: &Submission) -> Claim {
     Claim { digest: Digest::of(submission, submission.created_ms).finish() }
 }
@@ -225,41 +217,5 @@ impl Shop {
             transaction = transaction.then(ORDER_KEYS, keys::moved(user_id, order_id), document::put(Bytes::new()));
         }
         transaction
-    }
-}
-
-/// The first 128 bits of SHA-256. Each part has its length before it, so different parts never give the same input.
-struct Digest(Sha256);
-
-impl Digest {
-    fn of(submission: &Submission, created_ms: Option<u64>) -> Digest {
-        let mut digest = Digest(Sha256::new());
-        digest.add(&submission.business_key);
-        digest.add(&submission.user_id);
-        digest.add_number(Some(submission.amount.hundredths()));
-        digest.add_number(created_ms);
-
-        digest.add_number(Some(submission.items.len() as u64));
-        for item in &submission.items {
-            digest.add(&item.product_id);
-            digest.add_number(Some(item.quantity.into()));
-            digest.add_number(item.price.map(Amount::hundredths));
-        }
-        digest
-    }
-
-    fn add(&mut self, text: &str) {
-        self.add_number(Some(text.len() as u64));
-        self.0.update(text);
-    }
-
-    fn add_number(&mut self, number: Option<u64>) {
-        self.0.update([u8::from(number.is_some())]);
-        self.0.update(number.unwrap_or_default().to_be_bytes());
-    }
-
-    fn finish(self) -> String {
-        let bits = *self.0.finalize().first_chunk().expect("SHA-256 has 32 bytes");
-        format!("{:032x}", u128::from_be_bytes(bits))
     }
 }

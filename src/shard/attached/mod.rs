@@ -17,10 +17,12 @@
 //! | `effects` | what a command carries, and its log format |
 //! | `deriving` | on the leader: which views get effects, and these effects |
 //! | `applying` | on every replica: checks the assumptions, and writes the rows |
+//! | `reading` | on a replica that serves a read: whether the view has the changes up to a version |
 
 mod applying;
 mod deriving;
 mod effects;
+mod reading;
 #[cfg(test)]
 mod tests;
 
