@@ -23,13 +23,48 @@ const HOLD_PAUSE_MIN: Duration = Duration::from_millis(250);
 const HOLD_PAUSE_MAX: Duration = Duration::from_secs(8);
 
 /// The attachment of a worker's view, and when it may hold the writes.
-#[derive(Default)]
 pub(super) struct Attaching {
     attachment: Option<Attachment>,
+    holds: HoldSchedule,
+}
+
+impl Attaching {
+    /// For a worker that begins, with the schedule of the one before it.
+    pub fn new(holds: HoldSchedule) -> Attaching {
+        Attaching { attachment: None, holds }
+    }
+
+    /// For a worker that ends. The next one gets the schedule, so that a failing view holds the writes rarely too.
+    pub fn detach(&mut self, now: Instant) -> HoldSchedule {
+        self.attachment = None;
+        self.holds.note_out_of_step(now);
+        self.holds
+    }
+}
+
+/// When a view may hold the writes of its source.
+#[derive(Clone, Copy, Default)]
+pub(super) struct HoldSchedule {
     /// When the last hold began, until the view is out of step after it.
     held_at: Option<Instant>,
     next_hold: Option<Instant>,
     pause: Duration,
+}
+
+impl HoldSchedule {
+    fn note_out_of_step(&mut self, now: Instant) {
+        let Some(held_at) = self.held_at.take() else { return };
+        let has_stayed = now >= held_at + STAY_LONG;
+        self.pause = if has_stayed { Duration::ZERO } else { (2 * self.pause).clamp(HOLD_PAUSE_MIN, HOLD_PAUSE_MAX) };
+        self.next_hold = Some(now + self.pause);
+    }
+
+    /// Whether a hold is due. It then counts as begun.
+    fn begin_hold(&mut self, now: Instant) -> bool {
+        let is_due = self.next_hold <= Some(now);
+        self.held_at = is_due.then_some(now);
+        is_due
+    }
 }
 
 /// Whether the writes of a source can carry the effects on a view.
@@ -69,20 +104,15 @@ impl ViewWorker {
             attaching.attachment = self.attached_view(epoch).and_then(|view| self.shard.attach(view));
         }
 
-        let Attaching { attachment: Some(attachment), held_at, next_hold, pause } = &mut *attaching else { return };
+        let Attaching { attachment: Some(attachment), holds } = &mut *attaching else { return };
         if attachment.is_in_step() || attachment.holds_writes() {
             return;
         }
 
         let now = member.clock().now();
-        if let Some(held_at) = held_at.take() {
-            let has_stayed = now >= held_at + STAY_LONG;
-            *pause = if has_stayed { Duration::ZERO } else { (2 * *pause).clamp(HOLD_PAUSE_MIN, HOLD_PAUSE_MAX) };
-            *next_hold = Some(now + *pause);
-        }
-        if *next_hold <= Some(now) && !self.shard.state().pending.has_locks() {
+        holds.note_out_of_step(now);
+        if !self.shard.state().pending.has_locks() && holds.begin_hold(now) {
             attachment.hold_writes(now + HOLD_MAX);
-            *held_at = Some(now);
         }
     }
 
@@ -151,5 +181,27 @@ impl ViewWorker {
         let state = replica.state();
         let is_beside = replica.shares_group_with(&self.shard) && state.range() == *view && !replica.has_ended();
         state.position_in(source).filter(|_| is_beside)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_base::runtime::Clock;
+
+    use super::*;
+
+    #[test]
+    fn a_worker_that_fails_each_second_holds_the_writes_ever_more_rarely() {
+        let start = Clock::system().now();
+        let mut holds = HoldSchedule::default();
+        let held = (0..40).filter(|&second| {
+            let now = start + Duration::from_secs(second);
+            let mut attaching = Attaching::new(holds);
+            let is_held = attaching.holds.begin_hold(now);
+            holds = attaching.detach(now);
+            is_held
+        });
+
+        assert_eq!(Vec::from_iter(held), [0, 1, 2, 3, 5, 9, 17, 25, 33]);
     }
 }

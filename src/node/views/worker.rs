@@ -43,7 +43,7 @@ use trivet_client::bulk::is_history_gone;
 use trivet_projection::BadDocuments;
 use trivet_shard::Shard;
 
-use super::attaching::{Attaching, Stepping};
+use super::attaching::{Attaching, HoldSchedule, Stepping};
 use super::bad_documents::{STOPPED_WAIT, Stops};
 use super::feed::{LostRange, ViewFeed, join};
 use super::lag::WorkerProgress;
@@ -122,6 +122,7 @@ pub(super) async fn run(
     let member = maintenance.member.clone();
     // Keeps the definition compiled between two iterations.
     let mut _in_use = None;
+    let mut holds = HoldSchedule::default();
     loop {
         let Some(entry) = member.directory().table(view).cloned() else { return };
         let Some(table) = entry.descriptor.view.as_ref().and_then(|view| view.sources.get(source)) else { return };
@@ -165,7 +166,7 @@ pub(super) async fn run(
             expiring_after,
             range: state.range(),
             marks: Mutex::default(),
-            attaching: Mutex::default(),
+            attaching: Mutex::new(Attaching::new(holds)),
             board: board.clone(),
             progress: progress.clone(),
             throttle,
@@ -176,6 +177,7 @@ pub(super) async fn run(
             ended = worker.work(epoch) => ended,
             () = worker.await_disturbed_range() => Ok(()),
         };
+        holds = worker.attaching.lock().detach(member.clock().now());
         if !shard.is_leader() {
             // The new leader of the shard starts a worker of its own.
             return;
