@@ -148,3 +148,33 @@ async fn a_busy_view_gets_in_step_again_after_a_patch_a_bad_document_and_a_kille
     }
     assert_eq!(client.admin().verify_view("v", None, false).await.expect("compared").differing(), 0);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice owners"]
+async fn a_small_write_with_large_view_rows_leaves_them_to_the_worker() {
+    let cluster = Cluster::relaxed(1).await;
+    let file = cluster.root().join("v.toml");
+    let copies = Vec::from_iter((0..20).map(|number| format!("copy{number}")));
+    let fields = Vec::from_iter(copies.iter().map(|name| format!("fields.{name} = 'doc.text'"))).join("\n");
+    let definition = format!(
+        "name = 'v'\nkind = 'rekeyed'\nshards = 1\n[[sources]]\ntable = 't'\npartition_by = 'user'\ninclude = {copies:?}\n{fields}\n"
+    );
+    std::fs::write(&file, definition).expect("written");
+    cluster.trivet(&["table", "create", "t", "--hash", "--shards", "1", "--owner", "user"]).ok();
+    cluster.trivet(&["view", "create", file.to_str().expect("text"), "--wait"]).ok();
+    cluster.gathered("t").await;
+
+    let client = connect(&cluster).await;
+    let is_attached = async |text: &str| {
+        let before = cluster.metric(1, ATTACHED).await;
+        client.table("t").put("{ana}1", json!({"user": "ana", "text": text}).to_string()).await.expect("written");
+        cluster.metric(1, ATTACHED).await > before
+    };
+    eventually("the view is in step", || async { is_attached("short").await.then_some(()).ok_or("not yet") }).await;
+
+    let text = "x".repeat(10_000);
+    assert!(!is_attached(&text).await);
+    let rows = client.table("v").scan(ScanBounds::Tag("ana".into())).collect().await.expect("read");
+    let row: Value = serde_json::from_slice(rows[0].value.as_ref().expect("a value")).expect("JSON");
+    assert_eq!(row["copy19"], text);
+}

@@ -22,6 +22,8 @@ use crate::state::State;
 const OPERATIONS_MAX: usize = 32;
 /// Maximum size of the old and new documents that one write changes in one shard, in bytes.
 const DOCUMENT_BYTES_MAX: usize = 32 << 10;
+/// Maximum size of the effects that one write carries, in bytes. Computed fields can make them far larger than its documents.
+const EFFECT_BYTES_MAX: usize = 128 << 10;
 /// Maximum number of views that get effects from the writes of one shard.
 const VIEWS_MAX: usize = 8;
 
@@ -125,8 +127,8 @@ impl Shard {
         }
     }
 
-    /// Adds the effects of the operations on this shard's keys.
-    fn add_effects(&self, write: &Write, attached: &mut AttachedEffects) {
+    /// Adds the effects of the operations on this shard's keys. `derived` counts the bytes of all effects of the write.
+    fn add_effects(&self, write: &Write, attached: &mut AttachedEffects, derived: &mut usize) {
         let state = self.shared.state.load();
         let views = self.attached.0.load();
         let mut in_step = views.iter().filter(|registered| registered.is_in_step(&state)).peekable();
@@ -140,7 +142,7 @@ impl Shard {
         for change in &changes {
             attached.replaced[change.operation] = change.before.as_ref().map_or(0, |before| before.timestamp.0);
         }
-        attached.views.extend(in_step.filter_map(|registered| registered.view.effects(self.id, &changes)));
+        attached.views.extend(in_step.filter_map(|registered| registered.view.effects(self.id, &changes, derived)));
     }
 
     /// What a write does to this shard's keys if it succeeds. `None` if only its evaluation can tell, or if it does nothing.
@@ -192,12 +194,13 @@ impl PredictedChange<'_> {
 
 impl AttachedView {
     /// `None` if the worker must deliver these changes: it reports bad documents, and reaches all shards of the view.
-    fn effects(&self, source: ShardId, changes: &[PredictedChange<'_>]) -> Option<ViewEffects> {
+    fn effects(&self, source: ShardId, changes: &[PredictedChange<'_>], derived: &mut usize) -> Option<ViewEffects> {
         let mut effects = Vec::new();
         for change in changes {
             let key = self.layout.decode(change.key).ok()?;
             let projected = self.projector.effects(0, &key, change.old_document(), change.after);
-            if projected.bad.is_some() {
+            *derived += projected.effects.iter().map(Effect::bytes).sum::<usize>();
+            if projected.bad.is_some() || *derived > EFFECT_BYTES_MAX {
                 return None;
             }
             effects.extend(projected.effects);
@@ -252,6 +255,7 @@ pub async fn attach_effects(shards: &[&Shard], write: &Write, deadline: Instant)
     }
 
     let mut attached = AttachedEffects::default();
-    shards.iter().for_each(|shard| shard.add_effects(write, &mut attached));
+    let mut derived = 0;
+    shards.iter().for_each(|shard| shard.add_effects(write, &mut attached, &mut derived));
     (!attached.views.is_empty()).then(|| Box::new(attached))
 }
