@@ -38,7 +38,11 @@ fn debug(arguments: &[&str]) -> Finished {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
 async fn a_cluster_without_quorum_recovers_from_the_surviving_replicas() {
-    let mut cluster = Cluster::with_table(5).await;
+    // Shards that join carriers would change their replicas after the victims are chosen. carriers.rs recovers such shards.
+    let mut cluster = Cluster::of_nodes(5, |node| node.settings.push("carriers.gather_after_ms=0".into()));
+    cluster.ids().into_iter().for_each(|id| cluster.start(id));
+    cluster.healthy().await;
+    cluster.create_hash_table("t", 8).await;
     fill(&cluster, "t", ROWS).await;
     let shards = cluster.shards("t").await;
     let lost = victims(&shards);
@@ -66,8 +70,7 @@ async fn a_cluster_without_quorum_recovers_from_the_surviving_replicas() {
     println!("{report}");
     let majority_lost =
         |shard: &&ShardInfo| shard.replicas.iter().filter(|replica| lost.contains(&replica.node)).count() >= 2;
-    // The kill can come just after the cluster has created carriers.
-    let expected = shards.iter().filter(majority_lost).count() + 1 + report.matches("(unused carrier)").count();
+    let expected = shards.iter().filter(majority_lost).count() + 1;
     assert!(report.contains(&format!("{expected} shards lost their majority")), "{report}");
 
     let unconfirmed = debug(&["apply", &plan_file, "--data", &directories[0]]);
