@@ -146,9 +146,11 @@ async fn a_promotion_finds_the_changes_after_the_cut_in_memory() {
 
     let searches = || west.cluster.metric(1, "trivet_shard_change_searches_total");
     let before = searches().await;
+    // The promotion fences the primary, which then refuses this read.
+    let at_cut = east.rows("t").await;
     assert_eq!(promote(west).await.undone.rows, 1);
     assert_eq!(searches().await, before);
-    assert_eq!(west.rows("t").await, east.rows("t").await);
+    assert_eq!(west.rows("t").await, at_cut);
 }
 
 #[tokio::test(flavor = "multi_thread")]
