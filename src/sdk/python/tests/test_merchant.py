@@ -198,7 +198,7 @@ def test_a_listed_order_is_changed_by_its_revision(db, name):
     db.orders.create(key=name, user=name, amount=1)
     (listed,) = db.orders.of_user(name)
     with pytest.raises(trivet.Conflict, match="if_revision"):
-        db.orders.transition(listed.id, "paid", who="bank", if_version=listed.version)
+        db.orders.transition(listed.id, "paid", who="bank", if_version=listed.version + 1)
 
     paid = db.orders.transition(listed.id, "paid", who="bank", if_revision=listed.revision)
     with pytest.raises(trivet.Conflict):
