@@ -3,6 +3,9 @@
 //! Every append request carries the commit index. In a busy group, a request without entries only doubles the messages.
 //! But a follower applies nothing before it knows the commit index, so the wait is short if followers have readers.
 //!
+//! The entries of a busy group without such readers even repeat an older commit index for a moment. Its followers then
+//! apply several entries in one storage batch, and store the states of their shards once for all of them.
+//!
 //! Slow but steady writes get a longer wait, which follows their pace. It applies only after a *routine* proposal, for
 //! which no task of a follower waits, and it ends as soon as a follower asks for a read index.
 
@@ -15,11 +18,15 @@ use futures::future::BoxFuture;
 use tokio::sync::watch;
 use trivet_base::runtime::{self, Instant};
 
+use super::types::LogId;
+
 /// This must stay well below the time for which a read at a follower waits for its version (`shard::reads`). Otherwise
 /// all such reads would send a request to the leader.
 const SHORT_DELAY: Duration = Duration::from_millis(1);
 /// The delay of a busy group. It is longer than clients need for their next writes.
 const LONG_DELAY: Duration = Duration::from_millis(20);
+/// How long the entries of a busy group repeat a commit index. A longer batch would delay the follower's responses.
+pub(super) const REPEAT_MAX: Duration = Duration::from_millis(10);
 /// A group is busy after this many requests with entries, each within [`LONG_DELAY`] of the one before.
 pub(super) const BUSY_REQUESTS: u32 = 32;
 /// How long followers count as having readers after one has asked for a read index.
@@ -63,12 +70,21 @@ pub struct CommitDelay {
     busy_requests: u32,
     steady_requests: u32,
     mean_gap: Duration,
+    /// The newest commit index that the follower was sent, and when.
+    announced: Option<(LogId, Instant)>,
 }
 
 impl CommitDelay {
     /// The state of a new stream of requests.
     pub fn new(needs: Arc<FollowerNeeds>) -> CommitDelay {
-        CommitDelay { needs, last: None, busy_requests: 0, steady_requests: 0, mean_gap: Duration::ZERO }
+        CommitDelay {
+            needs,
+            last: None,
+            busy_requests: 0,
+            steady_requests: 0,
+            mean_gap: Duration::ZERO,
+            announced: None,
+        }
     }
 
     /// Records a request with entries.
@@ -82,6 +98,22 @@ impl CommitDelay {
         } else {
             self.steady_requests = 1;
         }
+    }
+
+    /// The commit index that a request carries. `committed` is that of the leader.
+    ///
+    /// Only a request with uncommitted entries gets an older one, because their commit causes another request.
+    pub fn announce(&mut self, committed: Option<LogId>, last_entry: Option<LogId>, now: Instant) -> Option<LogId> {
+        if let Some((announced, at)) = self.announced
+            && last_entry > committed
+            && now < at + REPEAT_MAX
+            && self.is_busy_without_readers()
+        {
+            return Some(announced).min(committed);
+        }
+
+        self.announced = committed.map(|committed| (committed, now));
+        committed
     }
 
     /// Ends when a request without entries is due. `None` before the first entries, because openraft then uses such
@@ -101,17 +133,23 @@ impl CommitDelay {
     }
 
     fn duration(&self) -> Option<Duration> {
-        let last = self.last?;
-        let last_read = *self.needs.last_read.borrow();
-        let was_read_within = |time: Duration| last_read.is_some_and(|read| last < read + time);
+        self.last?;
 
         let is_routine = self.needs.is_routine.load(Ordering::Relaxed);
-        if is_routine && self.steady_requests >= BUSY_REQUESTS && !was_read_within(READERS_POSSIBLE) {
+        if is_routine && self.steady_requests >= BUSY_REQUESTS && !self.was_read_within(READERS_POSSIBLE) {
             return Some((self.mean_gap * 2).clamp(LONG_DELAY, STEADY_DELAY_MAX));
         }
+        Some(if self.is_busy_without_readers() { LONG_DELAY } else { SHORT_DELAY })
+    }
 
-        let is_busy = self.busy_requests >= BUSY_REQUESTS;
-        Some(if is_busy && !was_read_within(READERS_EXPECTED) { LONG_DELAY } else { SHORT_DELAY })
+    fn is_busy_without_readers(&self) -> bool {
+        self.busy_requests >= BUSY_REQUESTS && !self.was_read_within(READERS_EXPECTED)
+    }
+
+    /// Whether a follower has asked for a read index within this time before the last request with entries, or after it.
+    fn was_read_within(&self, time: Duration) -> bool {
+        let last_read = *self.needs.last_read.borrow();
+        last_read.zip(self.last).is_some_and(|(read, last)| last < read + time)
     }
 }
 

@@ -372,7 +372,11 @@ impl<S: Stream<Item = AppendRequest> + Unpin> AppendStream<S> {
         self.send(request);
     }
 
-    fn send(&mut self, request: AppendRequest) {
+    fn send(&mut self, mut request: AppendRequest) {
+        let last_entry = request.entries.last().map(|entry| entry.id);
+        let now = self.peer.network.clock.now();
+        request.leader_commit = self.commit_delay.announce(request.leader_commit, last_entry, now);
+
         let previous = request.prev_log_id;
         let last = codec::last_of(&request);
 
