@@ -144,15 +144,18 @@ async fn exchange_frames(
     let mut pending: PendingAnswers = HashMap::new();
     let mut next_correlation = 1u64;
     let mut unsent = vec![first];
+    let mut last_flush_frames = 0;
     *last_received.lock() = Some(peers.clock.now());
 
     let frames_sent = ::metrics::counter!(metrics::FRAMES_SENT);
     let flush_frames = ::metrics::histogram!(metrics::FLUSH_FRAMES);
     loop {
         if !unsent.is_empty() {
-            // Other groups may be about to send frames that could join this flush. So wait for one turn of the
-            // scheduler, and until HTTP/2 can take another flush.
-            yield_now().await;
+            // Other groups may be about to send frames that could join this flush, so wait for one turn of the
+            // scheduler. That wakes another thread, which is the greater cost on a connection with one sender.
+            if last_flush_frames > 1 || !pending.is_empty() {
+                yield_now().await;
+            }
             let permit = tokio::select! {
                 permit = flushes.reserve() => permit,
                 answered = answers.message() => {
@@ -177,6 +180,7 @@ async fn exchange_frames(
                 frames.push(frame);
             }
 
+            last_flush_frames = frames.len();
             frames_sent.increment(frames.len() as u64);
             flush_frames.record(frames.len() as f64);
             permit.send(FrameBatch {

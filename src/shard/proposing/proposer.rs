@@ -180,6 +180,7 @@ pub enum PendingKind {
 pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc::Receiver<PendingEntry>) {
     let mut waiting = ProposerQueues::default();
     let histograms = ProposalHistograms::look_up();
+    let mut has_one_writer = false;
     loop {
         if waiting.turns.is_empty() {
             match queue.recv().await {
@@ -187,7 +188,10 @@ pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc:
                 None => return,
             }
         }
-        yield_to_writers(&queue).await;
+        // A yield wakes another thread, which is the greater cost for a lone writer.
+        if !has_one_writer {
+            yield_to_writers(&queue).await;
+        }
         while waiting.commands < LINE_COMMANDS_MAX
             && let Ok(pending) = queue.try_recv()
         {
@@ -212,6 +216,7 @@ pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc:
 
         // Only one proposal is in flight. The commands that arrive during this wait form the next one.
         let outcomes = group.propose_as(proposal::encode(&proposal), is_routine).await;
+        has_one_writer = answers.len() == 1 && queue.is_empty();
         for canary in canaries {
             let _ = canary.send(outcomes.as_ref().map(|_| Outcome::default()).map_err(refusal));
         }
