@@ -1,7 +1,7 @@
 //! What the client and the server share, without network or disk: plain values ([`types`]), roles ([`access`]), encoded
 //! keys and shard maps ([`keyspace`]), limits as arithmetic ([`limits`]), patches of JSON ([`document`]), time,
-//! randomness and tasks ([`runtime`]), the memory of a read ([`read_allowance`]), and the rows that describe the cluster
-//! ([`catalog`]).
+//! randomness and tasks ([`runtime`]), the memory of a read ([`read_allowance`]), short-lived bytes ([`transient`]), and
+//! the rows that describe the cluster ([`catalog`]).
 //!
 //! Every other crate depends on this one, so a change here compiles everything again. Code that only the server needs
 //! belongs in a higher crate.
@@ -16,4 +16,5 @@ pub mod limits;
 pub mod read_allowance;
 pub mod runtime;
 pub mod text;
+pub mod transient;
 pub mod types;

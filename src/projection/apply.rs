@@ -3,6 +3,7 @@
 //! The result is deterministic, and stored data never cause an error: a damaged row counts as missing. A deletion is
 //! written even if the row does not exist. So each row that an effect names gets a version with the effect's timestamp.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fmt::{Display, Write};
 use std::ops::Bound;
@@ -10,6 +11,7 @@ use std::ops::Bound;
 use bytes::Bytes;
 use serde_json::value::RawValue;
 use smallvec::SmallVec;
+use trivet_base::transient;
 use trivet_base::types::Result;
 
 use super::average::average;
@@ -19,10 +21,12 @@ use super::effect::{Effect, FunctionKind, GroupValue, RowChange};
 use super::gaps::is_gap_rest;
 use super::group_keys::{shown_values, visible_rest};
 use super::groups::GROUP_FIELDS_MAX;
-use super::key;
+use super::key::{self, TagValues};
 
-/// Memory reserved at once for each value in the row of a group or in its totals, in bytes.
+/// Memory reserved at once for each value in the row of a group, in bytes.
 const VALUE_BYTES_USUAL: usize = 24;
+/// The same for each number in its totals.
+const SUM_BYTES_USUAL: usize = 12;
 
 /// The rows that a shard of the view holds.
 pub trait Members {
@@ -43,7 +47,8 @@ pub trait Members {
     fn note_gap(&self, _tag: &[u8]) {}
 }
 
-/// Applies effects and returns the changed rows by key; the value `None` means that the row is deleted.
+/// Applies effects and returns the changed rows by key; the value `None` means that the row is deleted. Keys and values
+/// may be [`transient`] strings.
 pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Option<Bytes>)>> {
     let mut rows = RowOverlay { rows, changed: BTreeMap::new() };
     for effect in effects {
@@ -52,9 +57,9 @@ pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Optio
                 if is_gap_rest(rest) {
                     rows.rows.note_gap(&effect.tag);
                 }
-                rows.set(effect.key(), Some(value.clone()));
+                rows.set(key::transient_under(&effect.tag, rest), Some(value.clone()));
             }
-            RowChange::Delete { .. } => rows.set(effect.key(), None),
+            RowChange::Delete { rest } => rows.set(key::transient_under(&effect.tag, rest), None),
             RowChange::Group { group, label, told: values, count, sums } => {
                 let layout = GroupLayout { tag: &effect.tag, group, label, values };
                 rows.add_to_group(&layout, effect.totals_key(), *count, sums)?;
@@ -91,10 +96,10 @@ impl GroupTotals {
     }
 
     fn encode(&self) -> Bytes {
-        let mut out = String::with_capacity(VALUE_BYTES_USUAL * (1 + self.sums.len()));
-        push(&mut out, self.count);
-        self.sums.iter().for_each(|sum| push(&mut out, format_args!(" {sum}")));
-        out.into()
+        transient::build(SUM_BYTES_USUAL * (1 + self.sums.len()), |out| {
+            push(out, self.count);
+            self.sums.iter().for_each(|sum| push(out, format_args!(" {sum}")));
+        })
     }
 }
 
@@ -108,7 +113,7 @@ struct GroupLayout<'a> {
     values: &'a [GroupValue],
 }
 
-impl GroupLayout<'_> {
+impl<'a> GroupLayout<'a> {
     fn names_of(&self, kind: FunctionKind) -> impl Iterator<Item = &str> {
         self.values.iter().filter(move |value| value.what == kind).map(|value| value.name.as_str())
     }
@@ -120,14 +125,14 @@ impl GroupLayout<'_> {
     }
 
     /// The JSON of the values of `group_by` that the visible row shows.
-    fn shown_with(&self, numbers: &NumberFlags) -> Vec<String> {
-        if self.group.is_empty() { Vec::new() } else { shown_values(self.group, numbers.iter().copied()) }
+    fn shown_with(&self, numbers: &NumberFlags) -> TagValues<'a> {
+        if self.group.is_empty() { TagValues::new() } else { shown_values(self.group, numbers.iter().copied()) }
     }
 
     /// The key of the visible row that shows these values of `group_by`.
-    fn key_with(&self, shown: &[String]) -> Bytes {
+    fn key_with(&self, shown: &[Cow<'_, str>]) -> Bytes {
         let rest = if shown.is_empty() { None } else { visible_rest(shown) };
-        key::under(self.tag, &rest.unwrap_or_default())
+        key::transient_under(self.tag, &rest.unwrap_or_default())
     }
 }
 
@@ -227,14 +232,14 @@ impl RowOverlay<'_> {
         self.set_computed(layout.key_with(&shown), Some(row))
     }
 
-    fn group(&self, layout: &GroupLayout<'_>, shown: &[String], totals: &GroupTotals) -> Result<Bytes> {
+    fn group(&self, layout: &GroupLayout<'_>, shown: &[Cow<'_, str>], totals: &GroupTotals) -> Result<Bytes> {
         // The row begins with the values of its tag and those of `group_by`, and the aggregates follow.
         let &GroupLayout { tag, group, label, values } = layout;
         let further = layout.names_of(FunctionKind::Label);
         let labels: SmallVec<[&str; 2]> =
             std::iter::once(label).filter(|label| !label.is_empty()).chain(further).collect();
         let mut out = String::with_capacity(VALUE_BYTES_USUAL * (1 + values.len()));
-        for (label, value) in labels.iter().zip(key::values_of_tag(tag, labels.len())) {
+        for (label, value) in labels.iter().zip(key::borrowed_values_of_tag(tag, labels.len())) {
             out.push(if out.is_empty() { '{' } else { ',' });
             push_text(&mut out, label);
             out.push(':');
@@ -267,7 +272,7 @@ impl RowOverlay<'_> {
                     None => out.push_str("null"),
                 },
                 FunctionKind::Min | FunctionKind::Max => {
-                    let prefix = key::under(tag, &key::in_group(group, &value.members(place)));
+                    let prefix = key::transient_under(tag, &key::in_group(group, &value.members(place)));
                     let end = if value.what == FunctionKind::Max { RangeEnd::Last } else { RangeEnd::First };
                     out.push_str(&String::from_utf8_lossy(self.edge(&prefix, end)?.as_deref().unwrap_or(b"null")));
                 }
@@ -275,7 +280,7 @@ impl RowOverlay<'_> {
         }
 
         out.push_str(if out.is_empty() { "{}" } else { "}" });
-        Ok(out.into())
+        Ok(transient::copy(out.as_bytes()))
     }
 
     /// Whether the keys of several rows begin with `prefix`.
@@ -320,7 +325,7 @@ impl RowOverlay<'_> {
     }
 }
 
-fn push(out: &mut String, value: impl Display) {
+fn push(out: &mut impl Write, value: impl Display) {
     write!(out, "{value}").expect("a string accepts any text");
 }
 

@@ -328,15 +328,15 @@ impl Effect {
     pub fn key(&self) -> Bytes {
         match &self.change {
             RowChange::Put { rest, .. } | RowChange::Delete { rest } => key::under(&self.tag, rest),
-            RowChange::Group { group, .. } if !group.is_empty() => self.totals_key(),
+            RowChange::Group { group, .. } if !group.is_empty() => Bytes::copy_from_slice(&self.totals_key()),
             RowChange::Group { .. } | RowChange::Merge { .. } => key::under(&self.tag, b""),
         }
     }
 
-    /// The key of the hidden row that holds the totals of the effect's group, if it changes one.
+    /// The key of the hidden row that holds the totals of the effect's group, if it changes one. It is a transient string.
     #[doc(hidden)]
     pub fn totals_key(&self) -> Bytes {
-        key::under(&self.tag, &key::in_group(&self.group(), key::TOTALS))
+        key::transient_under(&self.tag, &key::in_group(&self.group(), key::TOTALS))
     }
 
     /// The group whose totals the effect changes, if its tag has several. Otherwise empty.

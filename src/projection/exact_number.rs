@@ -129,12 +129,12 @@ impl From<i128> for ExactNumber {
 impl fmt::Display for ExactNumber {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let places = self.places as usize;
-        let digits = format!("{:0>width$}", self.units.magnitude().to_string(), width = places + 1);
-        let (whole, fraction) = digits.split_at(digits.len() - places);
+        let digits = self.units.magnitude().to_str_radix(10);
+        let (whole, fraction) = digits.split_at(digits.len().saturating_sub(places));
 
         let sign = if self.units.sign() == Sign::Minus { "-" } else { "" };
         let point = if places > 0 { "." } else { "" };
-        write!(f, "{sign}{whole}{point}{fraction}")
+        write!(f, "{sign}{whole:0>1}{point}{fraction:0>places$}")
     }
 }
 

@@ -6,10 +6,10 @@
 //!
 //! Shards compute these keys while they apply effects, so the results belong to the format of the log.
 
-use trivet_base::types::{Edition, percent_encoded};
+use trivet_base::types::{Edition, push_percent_encoded};
 
 use super::document::scalar_of;
-use super::key::values_of_tag;
+use super::key::{TagValues, borrowed_values_of_tag, values_of_tag};
 use super::order::{push_ordering, sort_value};
 use super::spelling::Spelling;
 
@@ -18,17 +18,23 @@ const REST_BYTES_USUAL: usize = 48;
 
 /// Turns a value of a group into a text if it is a number, for a group in which no document writes it as one.
 pub fn show_as_text(json: &mut String) {
-    if json.starts_with(|sign: char| sign == '-' || sign.is_ascii_digit()) {
+    if is_number(json) {
         *json = format!("\"{json}\"");
     }
 }
 
+fn is_number(json: &str) -> bool {
+    json.starts_with(|sign: char| sign == '-' || sign.is_ascii_digit())
+}
+
 /// The JSON of the values that the row of a group shows. `has_number` says for each whether a document writes it as a
 /// number.
-pub fn shown_values(group: &[u8], has_number: impl ExactSizeIterator<Item = bool>) -> Vec<String> {
-    let mut values = values_of_tag(group, has_number.len());
-    for (value, _) in values.iter_mut().zip(has_number).filter(|(_, has_number)| !has_number) {
-        show_as_text(value);
+pub fn shown_values(group: &[u8], has_number: impl ExactSizeIterator<Item = bool>) -> TagValues<'_> {
+    let mut values = borrowed_values_of_tag(group, has_number.len());
+    for (value, has_number) in values.iter_mut().zip(has_number) {
+        if !has_number && is_number(value) {
+            show_as_text(value.to_mut());
+        }
     }
     values
 }
@@ -50,7 +56,7 @@ pub fn visible_rest(values: &[impl AsRef<str>]) -> Option<Vec<u8>> {
     rest.push('/');
     for (place, json) in values.iter().enumerate() {
         rest.extend((place > 0).then_some(','));
-        rest.push_str(&percent_encoded(json.as_ref().as_bytes()));
+        push_percent_encoded(&mut rest, json.as_ref().as_bytes());
     }
     Some(rest.into_bytes())
 }

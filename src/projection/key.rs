@@ -28,6 +28,7 @@ use std::borrow::Cow;
 use bytes::Bytes;
 use smallvec::SmallVec;
 use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::transient;
 use trivet_base::types::{Edition, percent_decoded, percent_encoded};
 
 use super::document::Scalar;
@@ -104,23 +105,33 @@ pub fn tag_of_values(values: &[&str]) -> String {
 
 /// The values in a tag of a view whose `partition_by` has `count` values: the inverse of [`tag_of_values`].
 pub fn values_of_tag(tag: &[u8], count: usize) -> Vec<String> {
-    let decoded = tag.contains(&b'%').then(|| percent_decoded(tag)).flatten();
-    let text = String::from_utf8_lossy(decoded.as_deref().unwrap_or(tag));
+    borrowed_values_of_tag(tag, count).into_iter().map(Cow::into_owned).collect()
+}
+
+/// The values in a tag. Usual ones need no allocation.
+pub type TagValues<'a> = SmallVec<[Cow<'a, str>; 2]>;
+
+/// Like [`values_of_tag`], but copies only what it must decode.
+pub fn borrowed_values_of_tag(tag: &[u8], count: usize) -> TagValues<'_> {
+    let text = match tag.contains(&b'%').then(|| percent_decoded(tag)).flatten() {
+        Some(decoded) => Cow::Owned(String::from_utf8_lossy(&decoded).into_owned()),
+        None => String::from_utf8_lossy(tag),
+    };
     if count <= 1 {
-        return vec![text.into_owned()];
+        return TagValues::from_iter([text]);
     }
 
-    let mut values = Vec::with_capacity(count);
+    let mut values = TagValues::with_capacity(count);
     let mut value = String::new();
     let mut signs = text.chars();
     while let Some(sign) = signs.next() {
         match sign {
-            ',' => values.push(std::mem::take(&mut value)),
+            ',' => values.push(std::mem::take(&mut value).into()),
             '\\' => value.extend(signs.next()),
             _ => value.push(sign),
         }
     }
-    values.push(value);
+    values.push(value.into());
     values
 }
 
@@ -145,6 +156,11 @@ pub fn text_of(scalar: Scalar<'_>) -> Option<Cow<'_, str>> {
 /// The key that consists of this tag, in braces, and `rest`.
 pub fn under(tag: &[u8], rest: &[u8]) -> Bytes {
     [b"{", tag, b"}", rest].concat().into()
+}
+
+/// Like [`under`], as a [`transient`] string.
+pub fn transient_under(tag: &[u8], rest: &[u8]) -> Bytes {
+    transient::concat(&[b"{", tag, b"}", rest])
 }
 
 /// The tag of a key, and the part after it.

@@ -14,13 +14,15 @@ use std::sync::{Arc, Weak};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use trivet_base::runtime::block_in_place;
+use trivet_base::transient;
 
 use super::{Error, Reader, Result};
 
 /// The bytes of values that one [`Spill`] leaves in memory.
 const IN_MEMORY_BYTES_MAX: usize = 48 << 20;
 /// A shorter value stays in memory, because its handle would not be much smaller.
-const SPILLED_BYTES_MIN: usize = 256;
+/// It may also share its memory with others.
+const SPILLED_BYTES_MIN: usize = transient::SHARED_BYTES_MAX + 1;
 /// The size of a file, unless one value needs more.
 const FILE_BYTES: usize = 64 << 20;
 /// Mapped pages are released each time that this many bytes have been copied.

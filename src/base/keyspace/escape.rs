@@ -15,7 +15,7 @@ pub(super) const END: [u8; 2] = [0x00, 0x01];
 
 /// Appends the escaped form of `key` without the end mark. The escaped forms of all keys that begin with `key` begin
 /// with these bytes.
-pub(super) fn put_prefix(out: &mut Vec<u8>, key: &[u8]) {
+pub(super) fn put_prefix(out: &mut impl BufMut, key: &[u8]) {
     let mut rest = key;
     while let Some(zero) = rest.iter().position(|&byte| byte == 0) {
         out.put_slice(&rest[..zero]);
@@ -26,7 +26,7 @@ pub(super) fn put_prefix(out: &mut Vec<u8>, key: &[u8]) {
 }
 
 /// Appends the escaped form of `key`.
-pub(super) fn put(out: &mut Vec<u8>, key: &[u8]) {
+pub(super) fn put(out: &mut impl BufMut, key: &[u8]) {
     put_prefix(out, key);
     out.put_slice(&END);
 }

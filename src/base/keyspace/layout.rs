@@ -4,6 +4,7 @@ use bytes::{BufMut, Bytes};
 
 use super::tag::{slot_of_tag, tag};
 use super::{escape, slot};
+use crate::transient;
 use crate::types::{Error, Partitioning, Reason, Result, Slot, TableDescriptor, TableId};
 
 const SLOTS: u32 = 1 << 16;
@@ -33,11 +34,14 @@ impl Layout {
 
     /// Encodes a user's key.
     pub fn encode(&self, key: &[u8]) -> Bytes {
-        // The capacity ignores escaped zero bytes, because they are rare.
-        let mut out = Vec::with_capacity(6 + key.len() + escape::END.len());
-        self.put_head(&mut out, || slot(key));
-        escape::put(&mut out, key);
+        let mut out = Vec::with_capacity(usual_length(key));
+        self.put_key(&mut out, key);
         Bytes::from(out)
+    }
+
+    /// Like [`Layout::encode`], as a [`transient`] string.
+    pub fn encode_transient(&self, key: &[u8]) -> Bytes {
+        transient::build(usual_length(key), |out| self.put_key(out, key))
     }
 
     /// Decodes an encoded key to the user's key; `CORRUPTION` if it is not a key of this table.
@@ -198,7 +202,12 @@ impl Layout {
         (Bytes::from(start), end)
     }
 
-    fn put_head(&self, out: &mut Vec<u8>, slot: impl FnOnce() -> Slot) {
+    fn put_key(&self, out: &mut impl BufMut, key: &[u8]) {
+        self.put_head(out, || slot(key));
+        escape::put(out, key);
+    }
+
+    fn put_head(&self, out: &mut impl BufMut, slot: impl FnOnce() -> Slot) {
         out.put_u32(self.table.0);
         if self.partitioning == Partitioning::Hash {
             out.put_u16(slot().0);
@@ -223,6 +232,11 @@ impl Layout {
         }
         Ok(bounds)
     }
+}
+
+/// The length of an encoded key. It ignores escaped zero bytes, because they are rare.
+fn usual_length(key: &[u8]) -> usize {
+    6 + key.len() + escape::END.len()
 }
 
 /// The first slot of shard number `shard` of `shards` when the slots are divided into equal parts.

@@ -8,6 +8,7 @@
 
 use bytes::{BufMut, Bytes};
 
+use crate::transient;
 use crate::types::{RequestId, ShardId, TableId};
 
 /// The table id at the start of the keys of outcomes.
@@ -26,15 +27,15 @@ const _: () = assert!(OUTCOMES >= TableId::RESERVED && APPLIED >= TableId::RESER
 const ID_BYTES: usize = 4;
 const REQUEST_BYTES: usize = 24;
 
-/// The key of a request's outcome. `anchor` is the encoded key of the first key in its write.
+/// The key of a request's outcome. `anchor` is the encoded key of the first key in its write. It is [`transient`].
 pub fn outcome(anchor: &[u8], request: &RequestId) -> Bytes {
-    let mut out = Vec::with_capacity(ID_BYTES + anchor.len() + REQUEST_BYTES);
-    out.put_u32(OUTCOMES);
-    out.put_slice(anchor);
-    out.put_u64(request.client);
-    out.put_u64(request.sequence);
-    out.put_u64(request.issued_ms);
-    Bytes::from(out)
+    transient::build(ID_BYTES + anchor.len() + REQUEST_BYTES, |out| {
+        out.put_u32(OUTCOMES);
+        out.put_slice(anchor);
+        out.put_u64(request.client);
+        out.put_u64(request.sequence);
+        out.put_u64(request.issued_ms);
+    })
 }
 
 /// The range of all outcomes whose anchors lie in the encoded range `[start, end)`.

@@ -2,6 +2,7 @@
 
 use bytes::{BufMut, Bytes};
 
+use crate::transient;
 use crate::types::Timestamp;
 
 /// Length of the timestamp at the end of a data key.
@@ -10,9 +11,18 @@ pub const TIMESTAMP_BYTES: usize = 8;
 /// The data key of one version.
 pub fn key(encoded: &[u8], timestamp: Timestamp) -> Bytes {
     let mut out = Vec::with_capacity(encoded.len() + TIMESTAMP_BYTES);
+    put_key(&mut out, encoded, timestamp);
+    Bytes::from(out)
+}
+
+/// Like [`key`], as a [`transient`] string.
+pub fn transient_key(encoded: &[u8], timestamp: Timestamp) -> Bytes {
+    transient::build(encoded.len() + TIMESTAMP_BYTES, |out| put_key(out, encoded, timestamp))
+}
+
+fn put_key(out: &mut impl BufMut, encoded: &[u8], timestamp: Timestamp) {
     out.put_slice(encoded);
     out.put_u64(!timestamp.0);
-    Bytes::from(out)
 }
 
 /// Splits a data key into encoded key and timestamp. `None` if it is too short.

@@ -95,7 +95,7 @@ pub use seen_requests::SeenRequests;
 pub use set::SetMember;
 pub use template::Template;
 pub(crate) use text::needs_percent;
-pub use text::{percent_decoded, percent_encoded};
+pub use text::{percent_decoded, percent_encoded, push_percent_encoded};
 pub use time_trust::TimeTrust;
 pub use timestamp::Timestamp;
 pub use trace::TraceParent;

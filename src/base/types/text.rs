@@ -4,17 +4,24 @@
 /// Encodes bytes as readable ASCII. `%`, `{`, `}`, `/`, blanks, control characters and non-ASCII bytes become `%XX`. So
 /// the result contains neither braces, which would mark a tag, nor the separator `/`.
 pub fn percent_encoded(bytes: &[u8]) -> String {
+    let mut out = String::new();
+    push_percent_encoded(&mut out, bytes);
+    out
+}
+
+/// Like [`percent_encoded`], at the end of a text.
+#[doc(hidden)]
+pub fn push_percent_encoded(out: &mut String, bytes: &[u8]) {
     let digit = |value: u8| char::from(b"0123456789ABCDEF"[usize::from(value)]);
     let replaced = bytes.iter().filter(|&&byte| needs_percent(byte)).count();
 
-    let mut out = String::with_capacity(bytes.len() + 2 * replaced);
+    out.reserve_exact(bytes.len() + 2 * replaced);
     for &byte in bytes {
         match needs_percent(byte) {
             true => out.extend(['%', digit(byte >> 4), digit(byte & 0xF)]),
             false => out.push(char::from(byte)),
         }
     }
-    out
 }
 
 /// Whether [`percent_encoded`] replaces this byte.

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use smallvec::SmallVec;
-use trivet_base::types::{self, Edition, percent_encoded};
+use trivet_base::types::{self, Edition, push_percent_encoded};
 
 use super::aggregates::Measure;
 use super::decimal::Decimal;
@@ -359,7 +359,8 @@ impl Contributor {
                 spellings.extend(Spelling::between(place, &written, &sorted).map(|spelling| spelling.encode()));
             }
 
-            rest.extend([spellings.as_str(), self.number_in_keys.as_str(), "/", &percent_encoded(input.key)]);
+            rest.extend([spellings.as_str(), self.number_in_keys.as_str(), "/"]);
+            push_percent_encoded(&mut rest, input.key);
             if self.declared.has_row_per_element() {
                 rest.push_str(&format!("/{:03}", together[0].index));
                 rest.extend(input.piece.into_iter().flat_map(|piece| ["/", piece]));

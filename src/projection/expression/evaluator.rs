@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use smallvec::SmallVec;
+
 use super::failure::{Failure, StepCount};
 use super::functions::{CallContext, call};
 use super::operators::{calculate, equals, sure_order};
@@ -358,14 +360,22 @@ impl<'a> Evaluator<'a> {
 
     fn is_in(&mut self, operands: &'a [Node]) -> Evaluated<'a> {
         let sought = self.value(&operands[0]);
-        let container = self.value(&operands[1]);
+        // A list that is written in place needs no shared memory. It takes the same steps.
+        let mut listed = SmallVec::<[Value<'a>; 4]>::new();
+        let container = if matches!(operands[1].operation, Operation::List) {
+            self.context.steps.spend(1)?;
+            listed.extend(operands[1].operands.iter().map(|element| self.value(element)));
+            Value::Null
+        } else {
+            self.value(&operands[1])
+        };
         if self.is_unknown(&sought) {
             return Ok(Value::Unknown);
         }
 
         let elements = match &container {
             Value::List(elements) => &elements[..],
-            Value::Unknown | Value::Null => &[],
+            Value::Unknown | Value::Null => &listed[..],
             Value::Object(fields) => {
                 return Ok(Value::Bool(sought.field_name().is_some_and(|name| fields.contains_key(&*name))));
             }

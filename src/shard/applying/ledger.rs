@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use smallvec::SmallVec;
 use trivet_base::keyspace::{side, version};
 use trivet_base::runtime::Instant;
 use trivet_base::runtime::planted::{self, Bug};
@@ -344,7 +345,7 @@ impl Ledger {
 
         // From here on, the outcome is final: it is stored in the same batch as the versions.
         if let Some(neighbours) = neighbours {
-            let mut attached = Vec::new();
+            let mut attached = SmallVec::new();
             self.check_attached(command, &versions, &mut work.scratch, &mut attached)?;
             self.apply_attached((write, &attached), timestamp, neighbours, work)?;
         }
@@ -400,7 +401,7 @@ impl Ledger {
         }
 
         for (key, value) in &versions {
-            work.put(version::key(key, value.timestamp), value.encode_from(origin))?;
+            work.put(version::transient_key(key, value.timestamp), value.encode_from(origin))?;
         }
         self.state.written.note(timestamp);
 

@@ -26,6 +26,7 @@ use prost::Message;
 use trivet_base::catalog::SeenRequests;
 use trivet_base::keyspace::side;
 use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::transient;
 use trivet_base::types::{Action, Error, Observed, Outcome, Reason, RequestId, Result, Timestamp, Versioned, Write};
 use trivet_storage::budget::{Evict, allocated};
 use trivet_storage::mvcc::{self, Origin};
@@ -84,7 +85,7 @@ impl OutcomeRecord {
         }
     }
 
-    /// Encodes the record for storage.
+    /// Encodes the record for storage, as a [`transient`] string.
     pub fn encode(&self) -> Bytes {
         let mut record =
             log::OutcomeRecord { fingerprint: self.fingerprint, timestamp: self.decided.0, ..Default::default() };
@@ -108,7 +109,7 @@ impl OutcomeRecord {
             }
         }
 
-        record.encode_to_vec().into()
+        transient::build(record.encoded_len(), |out| record.encode(out).expect("the buffer grows"))
     }
 
     /// Decodes a stored record.

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use smallvec::SmallVec;
 use trivet_base::keyspace::{KeyRange, SlotRange};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Position, Timestamp, Write};
@@ -25,7 +26,7 @@ impl Ledger {
         command: &'a Command,
         versions: &[(Bytes, Version)],
         scratch: &mut Scratch<'_>,
-        valid: &mut Vec<&'a ViewEffects>,
+        valid: &mut SmallVec<[&'a ViewEffects; 4]>,
     ) -> storage::Result<()> {
         let Some(attached) = command.attached.as_deref().filter(|_| !versions.is_empty()) else { return Ok(()) };
         let state = &self.state;

@@ -1,6 +1,7 @@
 //! The effects on local views that a write carries, and their log format.
 
 use bytes::Bytes;
+use smallvec::SmallVec;
 use trivet_base::types::{Action, Epoch, ShardId, TableId, Timestamp, Write};
 use trivet_projection::{Effect, RowChange};
 use trivet_wire::proto::internal as log;
@@ -33,13 +34,13 @@ pub(crate) struct ViewEffects {
 
 impl ViewEffects {
     /// The effects, with the document of their write. `None` if they are invalid.
-    pub(super) fn decode(&self, write: &Write) -> Option<Vec<Effect>> {
+    pub(super) fn decode(&self, write: &Write) -> Option<SmallVec<[Effect; 2]>> {
         let document = match self.document {
             Some(operation) => Some(written_value(&write.operations.get(operation as usize)?.action)?),
             None => None,
         };
 
-        let mut effects = Vec::with_capacity(self.effects.len());
+        let mut effects = SmallVec::with_capacity(self.effects.len());
         for encoded in &self.effects {
             let mut effect = Effect::decode(encoded.clone()).ok()?;
             if let (RowChange::Put { value, .. }, Some(document)) = (&mut effect.change, document)

@@ -168,8 +168,9 @@ impl Command {
 
         // Fingerprints are stored, so the tags and the order of the parts must never change.
         let mut part = |tag: u8, bytes: &[u8]| {
-            hasher.update(&[tag]);
-            hasher.update(&(bytes.len() as u64).to_be_bytes());
+            let mut head = [tag; 9];
+            head[1..].copy_from_slice(&(bytes.len() as u64).to_be_bytes());
+            hasher.update(&head);
             hasher.update(bytes);
         };
 

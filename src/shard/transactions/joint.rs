@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use smallvec::{SmallVec, smallvec};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{ShardId, TableId, Timestamp};
 use trivet_storage as storage;
@@ -17,6 +18,9 @@ use crate::proposing::command::Command;
 
 /// Maximum number of tables that [`Joints`] tells apart.
 const TABLES_MAX: usize = 4_096;
+
+/// One value for each guest of a transaction.
+type ByGuest<T> = SmallVec<[T; 4]>;
 
 /// For each table: the last log index at which a joint transaction has concerned it, or a later one.
 #[derive(Debug, Default)]
@@ -77,7 +81,7 @@ impl Ledger {
         }
 
         // Each named guest must still be in the carrier, and each key must belong to one of them.
-        let mut all: Vec<&mut Ledger> = vec![self];
+        let mut all: ByGuest<&mut Ledger> = smallvec![&mut *self];
         if let (Some(first), Some(last)) = (others.iter().min(), others.iter().max()) {
             let near = neighbours.ledgers.range_mut(first..=last);
             all.extend(near.filter(|(id, _)| others.contains(id)).map(|(_, ledger)| ledger));
@@ -102,7 +106,7 @@ impl Ledger {
         let version = stamped.max(newest.next());
         let horizon = |key: &[u8]| owner(&all, key).map_or(Timestamp::ZERO, |at| all[at].state.horizon);
         let evaluated = evaluate(write, &command.settings, version, &horizon, &mut work.scratch)?;
-        let mut shares = vec![Vec::new(); all.len()];
+        let mut shares: ByGuest<_> = smallvec![Vec::new(); all.len()];
         for (key, written) in evaluated.versions {
             let at = owner(&all, &key).expect("each key of the write has an owner");
             shares[at].push((key, written));
@@ -117,7 +121,7 @@ impl Ledger {
             return Ok(Err(refusal));
         }
 
-        let mut attached = Vec::new();
+        let mut attached = SmallVec::new();
         for (number, (ledger, mut versions)) in all.iter_mut().zip(shares).enumerate() {
             neighbours.touched.extend(ledger.open().then_some(ledger.shard));
             neighbours.joints.note(ledger.state.table, neighbours.index);
@@ -132,7 +136,8 @@ impl Ledger {
 
         // The owner of the first key stores the outcome, as the coordinator of two phases does.
         let record = OutcomeRecord { fingerprint, decided: version, verdict: evaluated.verdict.clone() };
-        all[0].store_outcome(anchor, write.request, record, false, work)?;
+        drop(all);
+        self.store_outcome(anchor, write.request, record, false, work)?;
         self.apply_attached((write, &attached), version, neighbours, work)?;
         Ok(evaluated.verdict)
     }

@@ -19,6 +19,7 @@ use parking_lot::Mutex;
 use quick_cache::Weighter;
 use quick_cache::unsync::Cache;
 use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::transient;
 use trivet_base::types::{Epoch, Result, Timestamp};
 use trivet_projection::{Members, hidden_prefix};
 use trivet_storage::budget::GROUPS;
@@ -109,7 +110,7 @@ impl CachedRows<'_> {
             group.trim();
             if group.bytes() <= GROUP_BYTES_MAX {
                 let mut cache = CACHE.lock();
-                cache.insert((self.generation, prefix), group);
+                cache.insert((self.generation, Bytes::copy_from_slice(&prefix)), group);
                 GROUPS.set_used(cache.weight() as usize);
             }
         }
@@ -133,7 +134,7 @@ impl Members for CachedRows<'_> {
     fn get(&self, key: &[u8]) -> Result<Option<Bytes>> {
         let Some(prefix) = hidden_prefix(key) else { return self.stored.get(key) };
         let mut taken = self.taken.borrow_mut();
-        let group = taken.entry(Bytes::copy_from_slice(prefix)).or_insert_with_key(|prefix| {
+        let group = taken.entry(transient::copy(prefix)).or_insert_with_key(|prefix| {
             // An empty group stays behind, so that the cache remembers how often the entry is used.
             let mut cache = CACHE.lock();
             let cached = cache.get_mut(&(self.generation, prefix.clone()));

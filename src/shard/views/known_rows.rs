@@ -4,6 +4,7 @@
 //! bytes, because a slice would keep a whole log entry in memory.
 
 use bytes::Bytes;
+use trivet_base::transient;
 use trivet_base::types::Result;
 
 /// Members kept for each minimum or maximum. The second one replaces the first without a read.
@@ -56,7 +57,7 @@ impl CachedGroup {
     /// The value of the totals, which have this key. Calls `read` if it is unknown.
     pub fn totals(&mut self, key: &[u8], read: impl FnOnce() -> Result<Option<Bytes>>) -> Result<Option<Bytes>> {
         if let Some((_, value)) = self.totals.as_ref().filter(|(known, _)| **known == *key) {
-            return Ok(value.as_deref().map(Bytes::copy_from_slice));
+            return Ok(value.as_deref().map(transient::copy));
         }
         let value = read()?;
         self.totals = Some((key.into(), value.as_deref().map(Copied::from)));
@@ -83,7 +84,7 @@ impl CachedGroup {
         let passed = edge.members.partition_point(|(key, _)| after.is_some_and(|after| !end.is_nearer(after, key)));
         let known = edge.members.get(passed);
         if known.is_some() || edge.is_complete {
-            return Ok(known.map(|(key, value)| (Bytes::copy_from_slice(key), Bytes::copy_from_slice(value))));
+            return Ok(known.map(|(key, value)| (transient::copy(key), transient::copy(value))));
         }
 
         let found = read()?;
@@ -122,7 +123,8 @@ impl CachedGroup {
     pub fn trim(&mut self) {
         for edge in &mut self.edges {
             edge.truncate(MEMBERS_MAX);
-            edge.members.shrink_to(MEMBERS_MAX);
+            // The next update probably adds one.
+            edge.members.shrink_to(MEMBERS_MAX + 1);
         }
     }
 

@@ -93,21 +93,20 @@ pub(crate) fn write_effects(
         Err(error) => return Ok((Err(error), Vec::new())),
     };
 
-    let mut keys = Vec::with_capacity(changed.len());
-    for (key, _) in &changed {
-        let key = rows.layout.encode(key);
+    let mut versions = Vec::with_capacity(changed.len());
+    for (key, value) in &changed {
+        let key = rows.layout.encode_transient(key);
         if key < view.0 || view.1 <= key {
             let text = "an effect of a view update is outside of the update's range";
             return Ok((Err(Error::new(Reason::InvalidRequest, text)), Vec::new()));
         }
-        keys.push(key);
+        versions.push((key, version(timestamp, value.clone())));
     }
 
     // The cache learns the new rows last, when nothing can refuse the update any more.
     cached.commit(&changed);
     state.gap_slots = state.gap_slots.and(rows.gap_slots.get());
-    let versions = keys.into_iter().zip(changed).map(|(key, (_, value))| (key, version(timestamp, value)));
-    Ok((outcome(true, timestamp), versions.collect()))
+    Ok((outcome(true, timestamp), versions))
 }
 
 /// The first read that an effect needs if the group cache lacks its group. A small group needs no other.
@@ -215,7 +214,7 @@ impl<'a, 'b> StoredViewRows<'a, 'b> {
 
 impl Members for StoredViewRows<'_, '_> {
     fn get(&self, key: &[u8]) -> Result<Option<Bytes>> {
-        let encoded = self.layout.encode(key);
+        let encoded = self.layout.encode_transient(key);
         if let Some(rows) = self.hidden_beside(key, self.together)? {
             return Ok(rows.get(&encoded).cloned());
         }

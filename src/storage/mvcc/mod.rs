@@ -26,6 +26,7 @@ mod stretch;
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use trivet_base::keyspace::version;
+use trivet_base::transient;
 use trivet_base::types::{RequestId, Timestamp};
 
 pub(crate) use self::live_keys::IndexThresholds;
@@ -100,30 +101,29 @@ impl Version {
         self.encode_from(None)
     }
 
-    /// Encodes the stored value. A deletion includes no origin.
+    /// Encodes the stored value, as a [`transient`] string. A deletion includes no origin.
     pub fn encode_from(&self, origin: Option<&Origin>) -> Bytes {
         let Some(value) = &self.value else { return Bytes::from_static(&[DELETION]) };
 
-        // With spare capacity, `freeze` would allocate a second time.
         let head_bytes = 1 + self.expires_ms.map_or(0, |_| EXPIRES_BYTES) + origin.map_or(0, |_| ORIGIN_BYTES);
-        let mut bytes = BytesMut::with_capacity(head_bytes + value.len());
         let carries = if origin.is_some() { ORIGIN } else { 0 };
-        match self.expires_ms {
-            None => bytes.put_u8(VALUE + carries),
-            Some(expires) => {
-                bytes.put_u8(EXPIRING + carries);
-                bytes.put_u64(expires);
+        transient::build(head_bytes + value.len(), |bytes| {
+            match self.expires_ms {
+                None => bytes.put_u8(VALUE + carries),
+                Some(expires) => {
+                    bytes.put_u8(EXPIRING + carries);
+                    bytes.put_u64(expires);
+                }
             }
-        }
 
-        if let Some(origin) = origin {
-            bytes.put_u64(origin.request.client);
-            bytes.put_u64(origin.request.sequence);
-            bytes.put_u64(origin.request.issued_ms);
-            bytes.put_u32(origin.fingerprint);
-        }
-        bytes.put_slice(value);
-        bytes.freeze()
+            if let Some(origin) = origin {
+                bytes.put_u64(origin.request.client);
+                bytes.put_u64(origin.request.sequence);
+                bytes.put_u64(origin.request.issued_ms);
+                bytes.put_u32(origin.fingerprint);
+            }
+            bytes.put_slice(value);
+        })
     }
 
     /// Decodes a stored value.
@@ -183,7 +183,7 @@ pub(crate) fn split(key: &[u8]) -> Result<(&[u8], Timestamp)> {
 
 /// The newest version of a key at or before `at`. It may be a deletion or an expired value.
 pub fn newest(reader: &dyn Reader, encoded: &[u8], at: Timestamp, tier: Tier) -> Result<Lookup<Version>> {
-    match reader.first_version(encoded, &version::key(encoded, at), tier)? {
+    match reader.first_version(encoded, &version::transient_key(encoded, at), tier)? {
         Lookup::Found((key, stored)) => {
             let (_, timestamp) = split(&key)?;
             Version::decode(timestamp, stored).map(Lookup::Found)

@@ -308,7 +308,7 @@ impl Reader for Rocks {
         let mut created_after = 0;
         Box::new(move |key, at| {
             // Only the iterator gets the tier. With `Tier::Cache`, lookups of history would fill the row cache.
-            let found = self.rows.first_version(key, &version::key(key, at), Tier::Disk, |from| {
+            let found = self.rows.first_version(key, &version::transient_key(key, at), Tier::Disk, |from| {
                 iterator.take_if(|_| self.rows.may_have_changed(key, created_after));
                 let iterator = iterator.get_or_insert_with(|| {
                     created_after = self.rows.last_write();
@@ -417,7 +417,7 @@ impl Engine for Rocks {
 
         let _ = wanted.iter().zip(begun).try_for_each(|((key, at), cached)| {
             let read = |from: &[u8]| reader::seek_version(iterator.get_or_insert_with(create), key, from);
-            let found = self.rows.finish(cached, key, &version::key(key, *at), read);
+            let found = self.rows.finish(cached, key, &version::transient_key(key, *at), read);
             // A damaged block must not fail the keys of other readers.
             iterator.take_if(|_| found.is_err());
             each(found.and_then(mvcc::from_disk))

@@ -6,7 +6,7 @@
 use bytes::Bytes;
 use trivet_base::keyspace::{ID_DIGITS, ending_in_slot, slot, slot_of_partition};
 use trivet_base::runtime::random_u64;
-use trivet_base::types::percent_encoded;
+use trivet_base::types::{percent_encoded, push_percent_encoded};
 
 /// Prefix of all order ids.
 const ORDER_PREFIX: &str = "o-";
@@ -52,12 +52,19 @@ pub fn view_row(id: &str) -> Bytes {
 
 /// The key of the row that reserves a business key.
 pub fn reservation(business_key: &str) -> Bytes {
-    ["key/", percent_encoded(business_key.as_bytes()).as_str()].concat().into()
+    prefixed("key/", business_key)
 }
 
 /// The key of the row that claims a request id.
 pub fn claim(request_id: &str) -> Bytes {
-    ["request/", percent_encoded(request_id.as_bytes()).as_str()].concat().into()
+    prefixed("request/", request_id)
+}
+
+fn prefixed(prefix: &str, id: &str) -> Bytes {
+    let mut key = String::with_capacity(prefix.len() + id.len());
+    key.push_str(prefix);
+    push_percent_encoded(&mut key, id.as_bytes());
+    key.into()
 }
 
 #[cfg(test)]
