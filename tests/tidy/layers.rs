@@ -17,7 +17,11 @@ pub struct Crate {
 
 /// The crates, in the order of docs/internals/architecture.md.
 pub const CRATES: &[Crate] = &[
-    Crate { name: "base", needs: "", layers: &["types", "access document keyspace limits runtime", "catalog", "base"] },
+    Crate {
+        name: "base",
+        needs: "",
+        layers: &["transient types", "access document keyspace limits runtime", "catalog", "base"],
+    },
     Crate { name: "wire", needs: "base", layers: &["wire"] },
     Crate { name: "client", needs: "base wire", layers: &["client", "queue", "transact", "orders"] },
     Crate { name: "projection", needs: "base", layers: &["projection"] },

@@ -174,11 +174,16 @@ fn the_most_expensive_entries_allocate_bounded_bytes_and_take_bounded_steps() {
 }
 
 #[test]
-fn encoding_a_version_allocates_only_its_bytes() {
+fn encoding_a_long_version_allocates_only_its_bytes_and_short_ones_reuse_their_memory() {
     for expires_ms in [None, Some(NOW_MS)] {
-        let version = mvcc::Version { timestamp: Timestamp(1), value: Some("value".into()), expires_ms };
-        let (stored, heap) = measure(|| version.encode());
+        let version = |bytes| mvcc::Version { timestamp: Timestamp(1), value: Some(vec![7; bytes].into()), expires_ms };
+        let [long, short] = [1_000, 100].map(version);
+        let (stored, heap) = measure(|| long.encode());
         assert_eq!(heap.total, stored.len());
+
+        drop(short.encode());
+        let (_, heap) = measure(|| (0..1_000).for_each(|_| drop(short.encode())));
+        assert_eq!(heap.total, 0);
     }
 }
 
