@@ -59,7 +59,7 @@ async fn a_job_takes_two_log_entries_and_two_syncs_and_its_list_waits_for_none()
         let [entries, syncs, allocations, attached, by_workers] = [0, 1, 2, 3, 4].map(of_job);
         println!("a job: {entries} entries, {syncs} syncs, {allocations} allocations");
         let has_two_entries = (2.0..2.25).contains(&entries) && (2.0..2.25).contains(&syncs);
-        if has_two_entries && allocations < 1_100.0 && (attached, by_workers) == (4.0, 0.0) {
+        if has_two_entries && allocations < 1_000.0 && (attached, by_workers) == (4.0, 0.0) {
             return Ok(());
         }
         Err([entries, syncs, allocations, attached, by_workers])

@@ -32,7 +32,6 @@ fn stock(region: &Region) -> String {
     region.run("get product_stock tea").ok().trim().to_owned()
 }
 
-/// Runs the timeouts until one has cancelled this order.
 /// The time from which a sync of changed orders continues.
 fn synced_until(region: &Region) -> u64 {
     let changed_ms = |line: &str| serde_json::from_str::<serde_json::Value>(line).ok()?["trivet_changed_ms"].as_u64();
@@ -45,6 +44,7 @@ fn assert_sync_begins_again(region: &Region, since_ms: u64) {
     region.run(&format!("order export --changed-since {}", synced_until(region))).ok();
 }
 
+/// Runs the timeouts until one has cancelled this order.
 async fn expire(region: &Region, id: &str) {
     eventually("the order is cancelled", || async {
         region.run("order expire --once").ok();
