@@ -32,6 +32,7 @@ class OrderLoad:
     share: float = 1  # of --job-orders
     callers: int = CALLERS
     library: bool = False
+    first_number: int = 0  # of a call that creates no order
 
     def operations(self, orders: int) -> int:
         """The size of a round, which gives all callers equally many calls."""
@@ -86,7 +87,7 @@ def measure(load: OrderLoad, shops: Sequence[Shop], wanted: argparse.Namespace, 
     rounds = {shop: OrderRounds() for shop in shops}
     for turn in range(wanted.rounds):
         for shop in reversed(shops) if turn % 2 else shops:
-            first = shop.expected.orders if load.call in ITEMS else turn * size
+            first = shop.expected.orders if load.call in ITEMS else load.first_number + turn * size
             for callers, sample in shop.measure(load.call, range(first, first + size), load.callers, load.library).items():
                 rounds[shop].by_callers.setdefault(callers, []).append(sample)
                 stores.helpers.keep(wanted.json, {"group": "job", "workload": load.name, "target": shop.name, "clients": callers,

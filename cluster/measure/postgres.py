@@ -7,11 +7,12 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 import databases
 
 from . import counters
+from .memory_cap import MemoryCap
 from .shop import Shop, Totals
 from .stores import helpers
 from .workloads import Sample
@@ -49,8 +50,8 @@ SELECT pg_advisory_xact_lock_shared(:step);
 class Member(databases.Server):
     """The primary or a standby. Unlike a server for tests, it has log segments of the default size."""
 
-    def __init__(self, directory: pathlib.Path, primary: "Member | None" = None) -> None:
-        super().__init__("postgres", directory, settings=(*SETTINGS, f"cluster_name={directory.name}"))
+    def __init__(self, directory: pathlib.Path, settings: Sequence[str], primary: "Member | None" = None) -> None:
+        super().__init__("postgres", directory, settings=(*SETTINGS, *settings, f"cluster_name={directory.name}"))
         self.primary = primary
 
     def address(self, user: str) -> str:
@@ -76,6 +77,7 @@ class Postgres(Shop):
         super().__init__("PostgreSQL", users)
         self.members = members
         self.session = session
+        self.vacuums_after_rounds = True
 
     def query(self, statement: str) -> str:
         """Runs a statement that returns one row, in the session that holds the gates."""
@@ -98,10 +100,11 @@ class Postgres(Shop):
         if call == "checkout":
             self.query(f"UPDATE product_stock SET available = available + {len(numbers)} RETURNING available")
 
-        pools = POOLS if callers > 1 else (1,)
+        pools = [pool for pool in POOLS if pool <= callers] or [callers]
         share = len(numbers) // len(pools)
         samples = {pool: self.run(STATEMENTS[call], numbers[at * share:][:share], pool) for at, pool in enumerate(pools)}
-        self.vacuum()
+        if self.vacuums_after_rounds:
+            self.vacuum()
         return samples
 
     def vacuum(self) -> None:
@@ -201,15 +204,21 @@ def version() -> str:
 
 
 @contextlib.contextmanager
-def start(users: int, schema: str = "job.sql") -> Iterator[Postgres]:
-    """Three new servers with the schema. The end of the block stops and wipes them."""
+def start(users: int, schema: str = "job.sql", settings: Sequence[str] = (), caps: Sequence[MemoryCap] = ()) -> Iterator[Postgres]:
+    """Three new servers with the schema, each in one of the `caps`. The end of the block stops and wipes them."""
+    unused_caps = list(caps)
+
+    def start_member(name: str, primary: Member | None = None) -> Member:
+        with unused_caps.pop().starting() if caps else contextlib.nullcontext():
+            return stack.enter_context(Member(root / name, settings, primary))
+
     with contextlib.ExitStack() as stack:
         root = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="trivet-postgres-")))
         root.chmod(0o755)  # the servers may run as another user
         try:
-            primary = stack.enter_context(Member(root / "primary"))
+            primary = start_member("primary")
             primary.sql("DROP PUBLICATION trivet;\n" + pathlib.Path(__file__).with_name(schema).read_text())
-            standbys = [stack.enter_context(Member(root / name, primary)) for name in STANDBYS]
+            standbys = [start_member(name, primary) for name in STANDBYS]
             primary.sql(f"ALTER SYSTEM SET synchronous_standby_names = 'ANY 1 ({', '.join(STANDBYS)})';\nSELECT pg_reload_conf();")
             os.sync()  # the new files must not delay the syncs of a round
 
