@@ -6,7 +6,7 @@ import process from "node:process";
 const library = process.argv[2];
 const ts = createRequire(`${library}/`)("typescript");
 const entry = `${library}/src/index.ts`;
-const program = ts.createProgram([entry], { strict: true, lib: ["lib.es2023.d.ts"], module: ts.ModuleKind.Node16 });
+const program = ts.createProgram([entry], { strict: true, lib: ["lib.es2025.d.ts"], module: ts.ModuleKind.NodeNext });
 const checker = program.getTypeChecker();
 
 const isOwn = (node) => node.getSourceFile().fileName.startsWith(`${library}/src/`);

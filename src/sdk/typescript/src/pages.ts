@@ -60,8 +60,7 @@ export class Pages<Item> implements AsyncIterable<Item> {
   /** Returns the items up to `limit`, and the cursor of the rest. */
   async page(): Promise<Page<Item>> {
     if (this.limit === 0) return { items: [], cursor: this.first?.toString("base64url") };
-    const pages: Page<Item>[] = [];
-    for await (const page of this.pages()) pages.push(page);
+    const pages = await Array.fromAsync(this.pages());
     return { items: pages.flatMap((page) => page.items), cursor: pages.at(-1)?.cursor };
   }
 

@@ -1,7 +1,8 @@
 // Slots of keys, and ids that lie in a chosen slot. The results equal those of src/base/keyspace/endings.rs.
 
+import { crc32 } from "node:zlib";
+
 import * as check from "./check.js";
-import { crc32 } from "./crc32.js";
 
 const DIGITS = "0123456789abcdefghjkmnpqrstvwxyz".split("");
 const EXPLICIT_TAG = /^[^{]*\{([^}]+)\}/;
@@ -31,7 +32,7 @@ export function beside(text: string, tag: string | number | bigint): string {
 
 /** The slot of a key in a hash table. */
 export function slotOf(key: string): number {
-  return crc32(Buffer.from(EXPLICIT_TAG.exec(key)?.[1] ?? key)) >>> 16;
+  return crc32(EXPLICIT_TAG.exec(key)?.[1] ?? key) >>> 16;
 }
 
 /** The slot of the view rows whose `partition_by` field has this text. */

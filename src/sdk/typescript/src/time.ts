@@ -105,10 +105,8 @@ export async function within<T>(
   work: Promise<T> | undefined,
   signal?: AbortSignal,
 ): Promise<T | undefined> {
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<undefined>((resolve) => {
-    timer = setTimeout(resolve, Math.min(Math.max(ms, 0), TIMER_MS_MAX), undefined);
-  });
+  const { promise: timeout, resolve } = Promise.withResolvers<undefined>();
+  const timer = setTimeout(resolve, Math.min(Math.max(ms, 0), TIMER_MS_MAX), undefined);
   try {
     return await abortable(work ? Promise.race([work, timeout]) : timeout, signal);
   } finally {
@@ -132,8 +130,8 @@ export class Notifier {
 
   /** Waits for `notify`, at most `ms`. */
   async wait(ms: number, signal?: AbortSignal): Promise<void> {
-    let wake = ignore;
-    const notified = new Promise<void>((resolve) => this.waiting.add((wake = resolve)));
+    const { promise: notified, resolve: wake }: PromiseWithResolvers<void> = Promise.withResolvers();
+    this.waiting.add(wake);
     try {
       await within(ms, notified, signal);
     } finally {

@@ -2,6 +2,7 @@
 
 import { deepEqual, equal, throws } from "node:assert/strict";
 import { test } from "node:test";
+import { crc32 } from "node:zlib";
 
 import type { sendUnaryData } from "@grpc/grpc-js";
 import { beside } from "trivet";
@@ -10,15 +11,6 @@ import { Mock } from "./mock.mjs";
 import { client, db, range, until } from "./support.mjs";
 
 const METHODS = ["CreateOrder", "Checkout", "Transition", "UpdateOrder", "GetOrder", "ListUserOrders", "UserStats"];
-
-function crc32(text: string): number {
-  let crc = ~0;
-  for (const byte of Buffer.from(text)) {
-    crc ^= byte;
-    for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? 0xedb88320 : 0);
-  }
-  return ~crc >>> 0;
-}
 
 function slot(text: string): number {
   return crc32(text) >>> 16;

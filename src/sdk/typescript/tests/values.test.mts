@@ -124,6 +124,7 @@ test("decimals compute as whole hundredths do", () => {
   equal(JSON.stringify(new Decimal("1e2").round(1)), '"100.0"');
   for (const wrong of ["", "1,5", "01", "1}", NaN, Infinity]) throws(() => new Decimal(wrong), RangeError);
   throws(() => new Decimal("1e999999999").plus(1), RangeError);
+  // eslint-disable-next-line @typescript-eslint/restrict-comparison-operands -- the test expects this mistake to throw
   throws(() => new Decimal(9) < new Decimal(10), TypeError);
 });
 

@@ -6,10 +6,9 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import protobuf from "protobufjs";
 
-const PACKAGE = fileURLToPath(new URL("..", import.meta.url));
+const PACKAGE = join(import.meta.dirname, "..");
 const PROTO = join(PACKAGE, "../../../proto");
 const FILES = ["trivet/v1/admin.proto", "trivet/orders/v1/orders.proto", "trivet/queue/v1/queue.proto"];
 const METHODS = {

@@ -104,7 +104,11 @@ export function parseJson(stored: Buffer | string, onUnusual?: (json: string) =>
  * @internal
  */
 export function parseExactJson(stored: Buffer): unknown {
-  return parseMarked(mark(parsePlainly(stored).text, (digits) => /[.eE]|^-0/.test(digits) || isBig(digits)));
+  return JSON.parse(parsePlainly(stored).text, (_, value: unknown, context?: { source: string }) => {
+    if (typeof value !== "number" || context === undefined) return value;
+    if (/[.eE]|^-0/.test(context.source)) return new Decimal(context.source);
+    return Number.isSafeInteger(value) ? value : BigInt(context.source);
+  });
 }
 
 /**
@@ -129,11 +133,7 @@ function parsePlainly(stored: Buffer | string): { text: string; rounded: unknown
 }
 
 function parseMarked(marked: string): unknown {
-  return JSON.parse(marked, (_, value: unknown) => {
-    if (!isMarked(value)) return value;
-    const digits = value.slice(MARK.length);
-    return isBig(digits) ? BigInt(digits) : new Decimal(digits);
-  });
+  return JSON.parse(marked, (_, value: unknown) => (isMarked(value) ? BigInt(value.slice(MARK.length)) : value));
 }
 
 /** The same text for all spellings of an absolute value. */

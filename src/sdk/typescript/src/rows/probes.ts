@@ -68,13 +68,11 @@ export class Probes {
 
   /** Ends early if the client is closed, and does not keep the process alive. */
   private async pause(): Promise<void> {
-    let remove: (() => void) | undefined;
-    let timer: NodeJS.Timeout | undefined;
-    await new Promise<void>((resolve) => {
-      timer = setTimeout(resolve, TRY_EVERY_MS).unref();
-      remove = onAbort(this.core.closed, resolve);
-    });
+    const { promise, resolve }: PromiseWithResolvers<void> = Promise.withResolvers();
+    const timer = setTimeout(resolve, TRY_EVERY_MS).unref();
+    const remove = onAbort(this.core.closed, resolve);
+    await promise;
     clearTimeout(timer);
-    remove?.();
+    remove();
   }
 }

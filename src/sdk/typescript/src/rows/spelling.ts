@@ -4,7 +4,10 @@
 
 import { randomUUID } from "node:crypto";
 
-/** Node.js 20 gives no access to the digits of a JSON number, so they pass as a string that begins with this. */
+/**
+ * The digits of a JSON number pass as a string that begins with this. A reviver that reads their source text, and
+ * `JSON.rawJSON`, would make writes slower.
+ */
 export const MARK = randomUUID();
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|(-?\d[\d.eE+-]*)/g;
 /** The end of a short number that JavaScript writes differently: 1.50, 0.0000001, 1e3 or -0. */

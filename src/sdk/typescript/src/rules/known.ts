@@ -1,6 +1,7 @@
 // The rules of the cluster, as the nodes push them on the pipelined streams.
 
-import { crc32 } from "../crc32.js";
+import { crc32 } from "node:zlib";
+
 import type { RuleSet } from "../generated/messages.js";
 import { wallClock } from "../time.js";
 
@@ -65,9 +66,7 @@ export class KnownRules {
     if (rule === undefined) return null;
     if (rule.on === false || time < (rule.off_until_ms ?? 0)) return false;
     const share = rule.share_per_mille ?? ALL_USERS;
-    return (
-      share >= ALL_USERS || (user !== undefined && (crc32(Buffer.from(`${name}\0${user}`)) >>> 8) % ALL_USERS < share)
-    );
+    return share >= ALL_USERS || (user !== undefined && (crc32(`${name}\0${user}`) >>> 8) % ALL_USERS < share);
   }
 }
 

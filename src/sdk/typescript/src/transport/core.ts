@@ -1,10 +1,10 @@
 // Runs calls: selects a node for each attempt, and retries until the deadline. All handles of a client share one core.
 
 import { randomBytes } from "node:crypto";
+import { crc32 } from "node:zlib";
 
 import type { Metadata } from "@grpc/grpc-js";
 
-import { crc32 } from "../crc32.js";
 import { failure, required, TrivetError } from "../errors.js";
 import { type Answer, type CallInit, encodeCall, type Header, type RequestIdInit } from "../generated/messages.js";
 import { CLASSES, type Scope, TIMEOUT_MS } from "../options.js";
@@ -236,7 +236,7 @@ export class Core {
     } else {
       const period = Buffer.alloc(8);
       period.writeUInt32LE(Math.floor(wallClock() / SAME_RANK_MS));
-      lot = (crc32(period, Buffer.from(user)) >>> 16) % RANKS;
+      lot = (crc32(user, crc32(period)) >>> 16) % RANKS;
     }
     return 1 + RANKS * CLASSES.indexOf(callClass) + lot;
   }
