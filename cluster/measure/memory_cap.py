@@ -14,6 +14,29 @@ ROOT = CGROUPS if IS_VERSION_2 else CGROUPS / "memory"
 REMOVAL_ATTEMPTS, REMOVAL_PAUSE_SECONDS = 100, 0.1
 
 
+def own_cgroup() -> pathlib.Path:
+    """The cgroup that counts the memory of this process."""
+    memberships = (line.split(":", 2) for line in pathlib.Path("/proc/self/cgroup").read_text().splitlines())
+    own = next(path for _, controllers, path in memberships if controllers == ("" if IS_VERSION_2 else "memory"))
+    return ROOT / own.lstrip("/")
+
+
+def parent_of_servers() -> pathlib.Path:
+    """Where new cgroups go, so that the servers stay within the memory limits of this process."""
+    own = own_cgroup()
+    if not (own / "cgroup.procs").exists():
+        sys.exit(f"the cgroup {own} of this process is not visible: run this outside the container")
+    if not IS_VERSION_2:
+        return own
+
+    # In version 2, only the root can have both processes and children with limits.
+    for cgroup in (own, *own.parents):
+        limit = cgroup / "memory.max"
+        if limit.exists() and limit.read_text().strip() != "max":
+            sys.exit(f"the servers would escape the limit in {limit}: run this in a shell without a memory limit")
+    return ROOT
+
+
 @dataclasses.dataclass(frozen=True)
 class MemoryCap:
     """The cgroup of one server. It has no limit until `apply`."""
@@ -23,18 +46,21 @@ class MemoryCap:
     @contextlib.contextmanager
     def starting(self) -> Iterator[None]:
         """The processes that the block starts belong to the cgroup. Moving them later would leave their memory uncounted."""
-        memberships = (line.split(":", 2) for line in pathlib.Path("/proc/self/cgroup").read_text().splitlines())
-        own = next(path for _, controllers, path in memberships if controllers == ("" if IS_VERSION_2 else "memory"))
-
+        own = own_cgroup()
         (self.path / "cgroup.procs").write_text(str(os.getpid()))
         try:
             yield
         finally:
-            (ROOT / own.lstrip("/") / "cgroup.procs").write_text(str(os.getpid()))
+            (own / "cgroup.procs").write_text(str(os.getpid()))
 
     def apply(self, mib: int) -> None:
-        """The kernel drops cached files until the server fits, and ends the server if that is not enough."""
+        """The kernel drops cached files until the server fits. If that is not enough, it ends the server or refuses."""
         (self.path / ("memory.max" if IS_VERSION_2 else "memory.limit_in_bytes")).write_text(str(mib << 20))
+
+        # Swap would give the server more memory. A kernel without swap lacks the file.
+        swap = self.path / ("memory.swap.max" if IS_VERSION_2 else "memory.swappiness")
+        if swap.exists():
+            swap.write_text("0")
 
 
 @contextlib.contextmanager
@@ -43,7 +69,7 @@ def create(name: str) -> Iterator[MemoryCap]:
     if os.geteuid() != 0:
         sys.exit("creating cgroups needs root")
 
-    path = ROOT / f"trivet-{os.getpid()}-{name}"
+    path = parent_of_servers() / f"trivet-{os.getpid()}-{name}"
     path.mkdir()
     try:
         yield MemoryCap(path)
