@@ -58,7 +58,8 @@ impl MemoryRows {
     pub fn apply(&mut self, effects: &[Effect]) -> Result<()> {
         for (key, value) in apply(effects, self)? {
             match value {
-                Some(value) => self.0.insert(key, value),
+                // A kept slice would keep its whole shared chunk.
+                Some(value) => self.0.insert(Bytes::copy_from_slice(&key), Bytes::copy_from_slice(&value)),
                 None => self.0.remove(&key),
             };
         }
