@@ -26,6 +26,8 @@ const SHORT_DELAY: Duration = Duration::from_millis(1);
 /// The delay of a busy group. It is longer than clients need for their next writes.
 const LONG_DELAY: Duration = Duration::from_millis(20);
 /// How long the entries of a busy group repeat a commit index. A longer batch would delay the follower's responses.
+///
+/// A read at a follower that does not get its version in time asks for a read index, which ends the repeats.
 pub(super) const REPEAT_MAX: Duration = Duration::from_millis(10);
 /// A group is busy after this many requests with entries, each within [`LONG_DELAY`] of the one before.
 pub(super) const BUSY_REQUESTS: u32 = 32;
@@ -46,7 +48,7 @@ const GAPS_AVERAGED: u32 = 8;
 pub struct FollowerNeeds {
     /// When a follower last asked for a read index.
     last_read: watch::Sender<Option<Instant>>,
-    /// Whether the newest proposal is routine. Its entry carries the commit index of the proposal before it.
+    /// Whether the newest proposal is routine.
     is_routine: AtomicBool,
 }
 
