@@ -5,7 +5,8 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 DATA_DEFAULT=$ROOT/cluster/data
 GRPC_BASE=${CLUSTER_GRPC_BASE:-7400} # node n speaks gRPC on 127.0.0.1:7400+n
 HTTP_BASE=${CLUSTER_HTTP_BASE:-7500} # and serves metrics and health on 127.0.0.1:7500+n
-RUST_MINIMUM=89  # the minor version: Cargo.toml has rust-version 1.89
+RUST_MINIMUM=100 # the minor version: Cargo.toml has rust-version 1.100
+NODE_MINIMUM=26
 
 if [ -t 2 ]; then BOLD=$'\e[1m' DIM=$'\e[2m' PLAIN=$'\e[0m'; else BOLD='' DIM='' PLAIN=''; fi
 
@@ -53,15 +54,18 @@ prerequisites() {
   [ "${minor:-0}" -ge "$RUST_MINIMUM" ] || fail "Rust 1.$RUST_MINIMUM or newer is needed, this is $(rustc --version)"
 }
 
-# Installs the programs that the tests use: Python, Node.js, Go and Java for clients, a browser for the console, promtool,
+# Installs the programs that the tests use: Python, Go and Java for clients, a browser for the console, promtool,
 # proxies, databases, an emulator.
 test_prerequisites() {
   local missing=() pair
   python3 -c 'import ensurepip, venv' 2>/dev/null || missing+=(python3 python3-venv)
   for pair in chromium:chromium chromedriver:chromium-driver curl:curl jq:jq openssl:openssl shellcheck:shellcheck dpkg-shlibdeps:dpkg-dev gcc:gcc qemu-x86_64:qemu-user \
-    ss:iproute2 node:nodejs npm:npm go:golang-go javac:default-jdk-headless; do
+    ss:iproute2 go:golang-go javac:default-jdk-headless; do
     command -v "${pair%:*}" >/dev/null || missing+=("${pair#*:}")
   done
+  # Debian's Node.js is too old.
+  node -e "process.exitCode = +(parseInt(process.versions.node) < $NODE_MINIMUM)" 2>/dev/null ||
+    say "note: the tests of TypeScript need Node.js $NODE_MINIMUM or newer; install it from https://nodejs.org"
   local tools=${XDG_CACHE_HOME:-$HOME/.cache}/trivet/tools
   export PATH=$PATH:$tools/usr/bin:$tools/usr/sbin
   command -v apt-get >/dev/null || return 0

@@ -19,7 +19,7 @@ jobs:
     timeout-minutes: 90
     container:
       # The scripts install Debian's packages. The version of Rust is fixed, because a new clippy has new warnings.
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       # The tests create network namespaces, and need a first process that reaps killed nodes.
       options: --privileged --init
     steps:
@@ -29,7 +29,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -48,7 +48,7 @@ pub fn unhex(text: &str) -> Result<Bytes, String> {
     }
 
     let nibble = |digit: u8| (digit as char).to_digit(16).unwrap_or_default() as u8;
-    Ok(digits.chunks_exact(2).map(|pair| nibble(pair[0]) << 4 | nibble(pair[1])).collect())
+    Ok(digits.as_chunks().0.iter().map(|&[high, low]| nibble(high) << 4 | nibble(low)).collect())
 }
 
 #[cfg(test)]

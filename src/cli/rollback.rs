@@ -316,7 +316,7 @@ async fn preview(rollbacks: Vec<(&str, Rollback)>, global: &Global) -> Ended {
                 None => deleted += 1,
             }
 
-            let table = Some(table).filter(|_| !is_one_table);
+            let table = (!is_one_table).then_some(table);
             let line = if global.json() {
                 difference_json(difference, table).to_string()
             } else {

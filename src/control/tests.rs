@@ -74,7 +74,7 @@ struct Disk {
 impl Disk {
     fn take<T>(&self, work: impl FnOnce() -> storage::Result<T>) -> storage::Result<T> {
         let left = self.left.read();
-        left.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |left| {
+        left.try_update(Ordering::Relaxed, Ordering::Relaxed, |left| {
             if left == NO_END { Some(left) } else { left.checked_sub(1) }
         })
         .map_err(|_| storage::Error::Stopped)?;

@@ -80,7 +80,7 @@ pub async fn dead_letters(client: &Client, link: LinkId) -> Result<Vec<DeadLette
 
 /// The key of the row that stores the dead letter of `key`. It has a hash, because `key` may have the maximum length.
 pub fn row_key(link: LinkId, key: &[u8]) -> Bytes {
-    link.key(&format!("{PREFIX}{:x}", Sha256::digest(key)))
+    link.key(&format!("{PREFIX}{}", hex_bytes::encode(&Sha256::digest(key))))
 }
 
 /// The dead letters of a running link, by their [ids](letter_id).

@@ -103,7 +103,7 @@ impl GroupTotals {
     }
 }
 
-type NumberFlags = SmallVec<[bool; GROUP_FIELDS_MAX]>;
+type NumberFlags = SmallVec<bool, GROUP_FIELDS_MAX>;
 
 /// Where the rows of a group lie, and what its visible row contains. The fields are those of [`RowChange::Group`].
 struct GroupLayout<'a> {
@@ -236,7 +236,7 @@ impl RowOverlay<'_> {
         // The row begins with the values of its tag and those of `group_by`, and the aggregates follow.
         let &GroupLayout { tag, group, label, values } = layout;
         let further = layout.names_of(FunctionKind::Label);
-        let labels: SmallVec<[&str; 2]> =
+        let labels: SmallVec<&str, 2> =
             std::iter::once(label).filter(|label| !label.is_empty()).chain(further).collect();
         let mut out = String::with_capacity(VALUE_BYTES_USUAL * (1 + values.len()));
         for (label, value) in labels.iter().zip(key::borrowed_values_of_tag(tag, labels.len())) {

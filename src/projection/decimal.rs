@@ -148,7 +148,7 @@ pub struct Digits {
     /// The position of the decimal point, counted from the first digit; 0 for the number zero.
     pub point: i64,
     /// The digits; empty for zero.
-    pub digits: SmallVec<[u8; 24]>,
+    pub digits: SmallVec<u8, 24>,
 }
 
 /// Maximum number of digits of a number that can be compared. Every 64-bit number has fewer, even a floating-point

@@ -65,7 +65,7 @@ pub struct ComputedValues<'a> {
     /// Whether the field depends on the element. If not, the last of the `texts` applies to all elements.
     pub is_per_element: bool,
     /// The JSON texts, by the index of the element.
-    pub texts: SmallVec<[String; 1]>,
+    pub texts: SmallVec<String, 1>,
 }
 
 impl ComputedValues<'_> {

@@ -51,7 +51,7 @@ pub const CUT_KEY: &[u8] = b"{\x01cut}";
 pub const TOTALS: &[u8] = &[HIDDEN, b't'];
 
 /// A part of a key. Usual ones need no allocation.
-pub type KeyPart = SmallVec<[u8; 32]>;
+pub type KeyPart = SmallVec<u8, 32>;
 
 /// Whether a key of a view belongs to a hidden row, which only view maintenance uses.
 pub fn hides(key: &[u8]) -> bool {
@@ -109,7 +109,7 @@ pub fn values_of_tag(tag: &[u8], count: usize) -> Vec<String> {
 }
 
 /// The values in a tag. Usual ones need no allocation.
-pub type TagValues<'a> = SmallVec<[Cow<'a, str>; 2]>;
+pub type TagValues<'a> = SmallVec<Cow<'a, str>, 2>;
 
 /// Like [`values_of_tag`], but copies only what it must decode.
 pub fn borrowed_values_of_tag(tag: &[u8], count: usize) -> TagValues<'_> {
@@ -175,10 +175,10 @@ pub fn split_key(row_key: &[u8]) -> Option<(&[u8], &[u8])> {
 pub fn in_group(group: &[u8], rest: &[u8]) -> KeyPart {
     let mut part = KeyPart::new();
     if !group.is_empty() {
-        part.extend_from_slice(&[HIDDEN, GROUP]);
-        part.extend_from_slice(group);
+        part.extend_from_slice_copy(&[HIDDEN, GROUP]);
+        part.extend_from_slice_copy(group);
     }
-    part.extend_from_slice(rest);
+    part.extend_from_slice_copy(rest);
     part
 }
 
@@ -199,7 +199,7 @@ pub fn hides_rest(rest: &[u8]) -> bool {
 /// The prefix, after the tag, of the keys of one aggregate's hidden rows. These rows hold the values of single
 /// documents.
 pub fn members_of(aggregate: usize) -> KeyPart {
-    let mut prefix = KeyPart::from_slice(&[HIDDEN, b'm']);
+    let mut prefix = KeyPart::from([HIDDEN, b'm']);
     let digits = (0..=aggregate.max(1).ilog10()).rev().map(|place| aggregate / 10_usize.pow(place) % 10);
     prefix.extend(digits.map(|digit| b'0' + digit as u8));
     prefix.push(b':');

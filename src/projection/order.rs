@@ -190,7 +190,7 @@ pub fn push_ordering(hex: &mut String, scalar: &Scalar<'_>, descending: bool) ->
 pub fn write_json(hex: &[u8], descending: bool, spelling: Option<&Spelling>, out: &mut Vec<u8>) -> Option<()> {
     let flip = if descending { 0xFF } else { 0 };
     let half = |digit: u8| if digit > b'9' { (digit & 0x7) + 9 } else { digit & 0xF };
-    let mut bytes = hex.chunks_exact(2).map(|pair| ((half(pair[0]) << 4) | half(pair[1])) ^ flip);
+    let mut bytes = hex.as_chunks().0.iter().map(|&[high, low]| ((half(high) << 4) | half(low)) ^ flip);
 
     match bytes.next()? {
         NOTHING => out.extend_from_slice(b"null"),

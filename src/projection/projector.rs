@@ -384,7 +384,7 @@ impl Projector {
             if let ProjectorSources::Declared { sources, .. } = &self.sources
                 && let Some(finder) = sources.get(source).and_then(|source| source.gap_finder.as_ref())
             {
-                let source = Some(source).filter(|_| !self.reads_groups);
+                let source = (!self.reads_groups).then_some(source);
                 let cause = GapCause { step: self.step, source, key, piece: None };
                 parts.extend(finder.gaps(cause, value, bad.as_deref(), &findings));
             }

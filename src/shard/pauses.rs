@@ -65,7 +65,7 @@ impl Pauses {
     }
 
     pub(crate) fn from_log(stored: &[u64]) -> Pauses {
-        stored.chunks_exact(2).map(|ends| Pause { from: Timestamp(ends[0]), to: Timestamp(ends[1]) }).collect()
+        stored.as_chunks().0.iter().map(|&[from, to]| Pause { from: Timestamp(from), to: Timestamp(to) }).collect()
     }
 }
 

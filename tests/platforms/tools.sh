@@ -13,22 +13,8 @@ use_packages() {
   local prefix=$PLATFORMS/$1
   if [ ! -f "$prefix/complete" ]; then
     command -v micromamba >/dev/null || skip "micromamba is missing, which installs $1"
-    # The dependencies of Rust include a C compiler, which would hide the one of this machine.
     micromamba create -q -y -p "$prefix" --no-deps --override-channels -c conda-forge "${@:2}"
     touch "$prefix/complete"
   fi
   export PATH=$prefix/bin:$PATH
-}
-
-# Lets cargo build with the `rust-version` of Cargo.toml, in a target directory of its own.
-use_oldest_rust() {
-  local version
-  version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
-  prerequisites
-  use_packages "rust-$version" "rust=$version" rust-std-{x86_64,aarch64}-unknown-linux-gnu="$version"
-  rustc --version | grep -F "rustc $version." || fail "the PATH leads to $(rustc --version) instead of $version"
-
-  export CARGO_TARGET_DIR=$PLATFORMS/target
-  build_environment
-  without_incremental_compilation
 }

@@ -52,7 +52,7 @@ impl NodeCounters {
 
 impl Recorder for NodeCounters {
     fn register_counter(&self, key: &Key, _: &Metadata<'_>) -> Counter {
-        self.0.get(key.name()).cloned().map_or_else(Counter::noop, Counter::from_arc)
+        self.0.get(key.name()).map_or_else(Counter::noop, |sum| Counter::from_arc(sum.clone()))
     }
 
     fn register_gauge(&self, _: &Key, _: &Metadata<'_>) -> Gauge {

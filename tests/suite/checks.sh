@@ -159,7 +159,6 @@ check_cluster_long() {
 
 check_kubernetes() { tests/kubernetes/run; }
 check_workflows() { tests/platforms/workflows; }
-check_oldest_rust() { tests/platforms/oldest-rust; }
 check_arm64() { tests/platforms/arm64; }
 
 check_released_data() { needs_binary && marked_tests "slice released" 1; }

@@ -166,7 +166,7 @@ fn lives<'a>(history: &'a History, create: &str, ends: &[&str]) -> BTreeMap<&'a 
 fn gap(lives: &[Life], moment: u64) -> Option<(usize, u64)> {
     let at = lives.iter().rposition(|life| life.certain && life.gone.is_some_and(|(end, _)| end < moment))?;
     let next = lives.get(at + 1).map_or(u64::MAX, |life| life.begun);
-    Some((lives[at].gone?.1, next)).filter(|_| moment < next)
+    (moment < next).then_some((lives[at].gone?.1, next))
 }
 
 /// Checks that a scan shows the rows of the current table, and none of an earlier table with the same name.

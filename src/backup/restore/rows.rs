@@ -204,7 +204,7 @@ mod tests {
             let written = RowWriter::new(&client, table.clone(), clock).put("k".into(), "v".into(), Some(end)).await;
             assert_eq!(written.expect("written").is_some(), left_ms > 0);
             let found = table.get("k").await.expect("read").body.and_then(|found| found.expires_ms);
-            assert!(is_same_expiry(found, Some(end).filter(|_| left_ms > 0)), "{found:?}, not {end}");
+            assert!(is_same_expiry(found, (left_ms > 0).then_some(end)), "{found:?}, not {end}");
         }
         drop((table, client));
         cluster.stop().await;

@@ -81,7 +81,7 @@ impl Layout {
                 ScanPlan::one(self.prefix_range(prefix), None)
             }
             ScanBounds::Prefix(prefix) => {
-                ScanPlan::one(self.table_range(), Some(Filter::Prefix(prefix.clone())).filter(|_| !prefix.is_empty()))
+                ScanPlan::one(self.table_range(), (!prefix.is_empty()).then(|| Filter::Prefix(prefix.clone())))
             }
             // All keys between two bounds with a common prefix have that prefix too, so they are in one slot.
             ScanBounds::Range(Some(from), Some(to)) if explicit_tag(common_prefix(from, to)).is_some() => {

@@ -37,7 +37,7 @@ impl SeenVersion {
         let wall = Timestamp::from_millis(wall_ms);
         let after = |seen: Timestamp| if is_near(seen, wall_ms) { seen.next().max(wall) } else { wall };
         let (Ok(seen) | Err(seen)) =
-            self.0.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |seen| Some(after(Timestamp(seen)).0));
+            self.0.try_update(Ordering::Relaxed, Ordering::Relaxed, |seen| Some(after(Timestamp(seen)).0));
         after(Timestamp(seen))
     }
 }

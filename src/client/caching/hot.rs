@@ -91,7 +91,7 @@ impl HotKeys {
     pub(crate) fn count(&self, request: &Request) -> Option<CountedRead<'_>> {
         let hash = crc32fast::hash(sharable(request)?.0);
         let slot = &self.slots[hash as usize % SLOTS];
-        let counted = slot.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |held| match held as u32 {
+        let counted = slot.try_update(Ordering::Relaxed, Ordering::Relaxed, |held| match held as u32 {
             0 => Some(u64::from(hash) << u32::BITS | 1),
             _ => (held >> u32::BITS == u64::from(hash)).then_some(held + 1),
         });

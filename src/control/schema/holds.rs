@@ -67,7 +67,7 @@ pub async fn hold_here(writer: &CatalogWriter, request: HoldAsk) -> Result<Times
             };
             let tables = tables.iter().map(id).collect::<Result<Vec<_>>>()?;
             let hold = HoldRow { tables, from, until_ms, awaits_next };
-            let hold = Some(&hold).filter(|_| lasts_ms > 0);
+            let hold = (lasts_ms > 0).then_some(&hold);
             change::hold_history(directory, &place, hold, now_ms)
         })
         .await?;

@@ -248,7 +248,7 @@ async fn send(link: &StartedLink<'_>, feeder: &Feeder<'_>, marks: &mut TableMark
     writer.flush_all().await?;
     writer.ranges.stored_cut = writer.position.plan.cut;
     if let Some(reached) = reached {
-        let version = Some(reached.newest.min(*described)).filter(|_| !writer.position.plan.is_updating());
+        let version = (!writer.position.plan.is_updating()).then_some(reached.newest.min(*described));
         feeder.saver.progress.lock().note_mark(feeder.sources.index, version, reached.requested_at);
     }
 

@@ -38,7 +38,7 @@ pub async fn keep_probing(
         let probes: Vec<_> = clusters.iter().map(|(name, cluster)| keep_one(name, cluster, peers, clock)).collect();
         tokio::select! {
             _ = join_all(probes), if !clusters.is_empty() => {}
-            changed = connections.changed() => if changed.is_err() { return pending().await },
+            changed = connections.changed() => if changed.is_err() { pending().await },
         }
         former = clusters;
     }

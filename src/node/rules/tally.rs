@@ -13,8 +13,6 @@ pub const EXACT_CALLS_MAX: u32 = 100;
 const CALLS_MAX: u64 = 1 << 20;
 /// The memory of one limit without its calls, as a number of calls.
 const LIMIT_WEIGHT: u64 = 4;
-/// Number of limits that the cache is prepared for.
-const LIMITS_EXPECTED: usize = 65_536;
 
 /// A call that needs a place within a small limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -79,7 +77,7 @@ pub struct Tally(Mutex<Cache<u64, AdmittedCalls, ByCalls>>);
 
 impl Default for Tally {
     fn default() -> Tally {
-        Tally(Mutex::new(Cache::with_weighter(LIMITS_EXPECTED, CALLS_MAX, ByCalls)))
+        Tally(Mutex::new(Cache::with_weighter(CALLS_MAX, ByCalls)))
     }
 }
 

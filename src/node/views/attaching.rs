@@ -128,7 +128,7 @@ impl ViewWorker {
         let slots = self.shard.state().slots();
         let keys = slots.keys(&self.entry.layout);
         let targets = self.entry.shards.overlapping(&keys.start, &keys.end).map(|shard| {
-            Some((SlotRange::of_shard(shard).intersection(slots)?, shard.id)).filter(|_| shard.carrier == Some(carrier))
+            (shard.carrier == Some(carrier)).then_some((SlotRange::of_shard(shard).intersection(slots)?, shard.id))
         });
         Some(AttachedView {
             id: self.entry.descriptor.id,

@@ -269,7 +269,7 @@ impl Contributor {
         for element in elements {
             input.fields.turn_to(Some(&element));
             let values = self.partition.iter().map(|value| value.text(input, &element, self.edition));
-            let mut values = match values.collect::<Result<SmallVec<[Cow<'a, str>; 2]>>>() {
+            let mut values = match values.collect::<Result<SmallVec<Cow<'a, str>, 2>>>() {
                 Ok(values) => values,
                 Err(why) => {
                     input.fields.note_flaw(why);
@@ -286,7 +286,7 @@ impl Contributor {
                 values.push(canonical_json(value, self.edition));
             }
 
-            let values: SmallVec<[&str; 2]> = values.iter().map(|value| &**value).collect();
+            let values: SmallVec<&str, 2> = values.iter().map(|value| &**value).collect();
             let mut tag = key::tag_of_values(&values);
             if !self.declared.group_by.is_empty() && tag.len() > GROUP_BYTES_MAX {
                 return Err(format!("its values in partition_by and group_by have more than {GROUP_BYTES_MAX} bytes"));

@@ -243,10 +243,10 @@ impl<'a> Evaluator<'a> {
 
     fn object(&mut self, operands: &'a [Node]) -> Evaluated<'a> {
         let mut fields = BTreeMap::new();
-        for pair in operands.chunks_exact(2) {
-            let name = self.value(&pair[0]).field_name().ok_or(Failure::NoObject)?;
+        for [name, value] in operands.as_chunks().0 {
+            let name = self.value(name).field_name().ok_or(Failure::NoObject)?;
             self.context.steps.copy_text(name.len())?;
-            fields.insert(name, self.value(&pair[1]));
+            fields.insert(name, self.value(value));
         }
         Ok(Value::Object(Rc::new(fields)))
     }
@@ -361,9 +361,8 @@ impl<'a> Evaluator<'a> {
     fn is_in(&mut self, operands: &'a [Node]) -> Evaluated<'a> {
         let sought = self.value(&operands[0]);
         // A list that is written in place needs no shared memory. It takes the same steps.
-        let mut listed = SmallVec::<[Value<'a>; 4]>::new();
-        let container = if matches!(operands[1].operation, Operation::List) {
-            self.context.steps.spend(1)?;
+        let mut listed = SmallVec::<Value<'a>, 4>::new();
+        let container = if matches!(operands[1].operation, Operation::List) && self.context.steps.spend(1).is_ok() {
             listed.extend(operands[1].operands.iter().map(|element| self.value(element)));
             Value::Null
         } else {

@@ -189,7 +189,7 @@ impl<S: Snapshots> InputReader<S> {
 
         self.enter_tag(&row.key)?;
         let is_in_fan_out = self.fan_out.as_ref().and_then(RowQueue::position).is_some();
-        Ok(Some(row).filter(|_| !is_in_fan_out))
+        Ok((!is_in_fan_out).then_some(row))
     }
 
     /// If a key is the first of a join value: reads the matches, and begins a fan-out if they have changed.

@@ -48,7 +48,7 @@ proptest! {
 
             let documents = table.values().map(|number| DOCUMENTS[*number].1).sum();
             let values = table.values().map(|number| DOCUMENTS[*number].2).sum();
-            let expected = Some(Omissions { documents, values }).filter(|_| documents + values > 0);
+            let expected = (documents + values > 0).then_some(Omissions { documents, values });
             prop_assert_eq!(view.0.get(&row_key).and_then(|row| Omissions::parse(row)), expected);
 
             let gap_of = |(key, number): (&u8, &usize)| {

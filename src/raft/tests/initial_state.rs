@@ -117,8 +117,8 @@ async fn an_empty_replica_refuses_log_entries_until_it_has_received_a_snapshot()
     runtime::sleep(Duration::from_secs(1)).await;
     assert_eq!((cluster.hosts[3].content().len(), cluster.hosts[3].status().applied), (0, 0));
     // Once the start of the log is purged, the leader sends a snapshot.
-    for at in 0..3 {
-        cluster.hosts[at].group.purge_through(index).await;
+    for host in &cluster.hosts[..3] {
+        host.group.purge_through(index).await;
     }
     cluster.agree_all(index).await;
     assert!(cluster.net.snapshots.load(Ordering::Relaxed) > 0);

@@ -25,7 +25,7 @@ pub struct Scratch<'a> {
     written: Vec<(Bytes, Version)>,
     /// The versions that the batch has written to each key, oldest first. All of them are kept, because a rollback may
     /// restore a version that a later command has replaced.
-    found: BTreeMap<Bytes, SmallVec<[Version; 1]>>,
+    found: BTreeMap<Bytes, SmallVec<Version, 1>>,
     /// The stored versions that the last lookups have found. One command often needs a key several times.
     looked_up: VecDeque<(Bytes, Option<Version>)>,
     /// Holds every value that stays in use until the batch is stored.

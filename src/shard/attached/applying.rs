@@ -26,7 +26,7 @@ impl Ledger {
         command: &'a Command,
         versions: &[(Bytes, Version)],
         scratch: &mut Scratch<'_>,
-        valid: &mut SmallVec<[&'a ViewEffects; 4]>,
+        valid: &mut SmallVec<&'a ViewEffects, 4>,
     ) -> storage::Result<()> {
         let Some(attached) = command.attached.as_deref().filter(|_| !versions.is_empty()) else { return Ok(()) };
         let state = &self.state;

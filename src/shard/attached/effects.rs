@@ -34,7 +34,7 @@ pub(crate) struct ViewEffects {
 
 impl ViewEffects {
     /// The effects, with the document of their write. `None` if they are invalid.
-    pub(super) fn decode(&self, write: &Write) -> Option<SmallVec<[Effect; 2]>> {
+    pub(super) fn decode(&self, write: &Write) -> Option<SmallVec<Effect, 2>> {
         let document = match self.document {
             Some(operation) => Some(written_value(&write.operations.get(operation as usize)?.action)?),
             None => None,

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{ShardId, TableId, Timestamp};
 use trivet_storage as storage;
@@ -20,7 +20,7 @@ use crate::proposing::command::Command;
 const TABLES_MAX: usize = 4_096;
 
 /// One value for each guest of a transaction.
-type ByGuest<T> = SmallVec<[T; 4]>;
+type ByGuest<T> = SmallVec<T, 4>;
 
 /// For each table: the last log index at which a joint transaction has concerned it, or a later one.
 #[derive(Debug, Default)]
@@ -81,7 +81,7 @@ impl Ledger {
         }
 
         // Each named guest must still be in the carrier, and each key must belong to one of them.
-        let mut all: ByGuest<&mut Ledger> = smallvec![&mut *self];
+        let mut all: ByGuest<&mut Ledger> = SmallVec::from([&mut *self]);
         if let (Some(first), Some(last)) = (others.iter().min(), others.iter().max()) {
             let near = neighbours.ledgers.range_mut(first..=last);
             all.extend(near.filter(|(id, _)| others.contains(id)).map(|(_, ledger)| ledger));
@@ -106,7 +106,7 @@ impl Ledger {
         let version = stamped.max(newest.next());
         let horizon = |key: &[u8]| owner(&all, key).map_or(Timestamp::ZERO, |at| all[at].state.horizon);
         let evaluated = evaluate(write, &command.settings, version, &horizon, &mut work.scratch)?;
-        let mut shares: ByGuest<_> = smallvec![Vec::new(); all.len()];
+        let mut shares: ByGuest<_> = all.iter().map(|_| Vec::new()).collect();
         for (key, written) in evaluated.versions {
             let at = owner(&all, &key).expect("each key of the write has an owner");
             shares[at].push((key, written));

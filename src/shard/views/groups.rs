@@ -29,17 +29,14 @@ use crate::state::State;
 
 /// Larger groups are not cached. Each would evict many small ones.
 const GROUP_BYTES_MAX: usize = 16 << 10;
-/// Expected size of a group. It determines how many evicted keys the cache remembers.
-const GROUP_BYTES_USUAL: usize = 512;
 /// Approximate overhead of a cache entry, in bytes.
 const ENTRY_BYTES: usize = 224;
 
 /// A generation, and the prefix of a group's hidden rows.
 type GroupKey = (u64, Bytes);
 
-static CACHE: LazyLock<Mutex<Cache<GroupKey, CachedGroup, BySize>>> = LazyLock::new(|| {
-    Mutex::new(Cache::with_weighter(GROUPS.limit() / GROUP_BYTES_USUAL, GROUPS.limit() as u64, BySize))
-});
+static CACHE: LazyLock<Mutex<Cache<GroupKey, CachedGroup, BySize>>> =
+    LazyLock::new(|| Mutex::new(Cache::with_weighter(GROUPS.limit() as u64, BySize)));
 static NEXT_GENERATION: AtomicU64 = AtomicU64::new(0);
 
 struct BySize;

@@ -82,7 +82,7 @@ impl Pacer {
     /// Counts bytes that were written to the memtables.
     pub(super) fn written(&self, bytes: usize) {
         let less = |spare: usize| (spare > 0).then(|| spare.saturating_sub(bytes));
-        let _ = self.spare_bytes.fetch_update(Ordering::Relaxed, Ordering::Relaxed, less);
+        let _ = self.spare_bytes.try_update(Ordering::Relaxed, Ordering::Relaxed, less);
     }
 
     /// Ends the pauses, because the caller is about to wait for RocksDB's threads.

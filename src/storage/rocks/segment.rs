@@ -6,8 +6,6 @@ use quick_cache::unsync::Cache;
 
 /// Larger rows are not cached. Each would evict hundreds of small ones.
 const ROW_BYTES_MAX: usize = 16 << 10;
-/// Expected size of a row. It determines how many evicted keys a segment remembers.
-const ROW_BYTES_USUAL: usize = 512;
 /// The allocation in which `Bytes` counts the references to a row.
 const REFERENCES_BYTES: usize = 32;
 /// The index takes memory from the rows in this many steps, because each change of the capacity has a rounding error.
@@ -35,7 +33,7 @@ pub(super) struct Segment {
 impl Segment {
     /// An empty segment, whose rows and index take at most `bytes_max` together.
     pub fn new(bytes_max: usize) -> Segment {
-        let rows = Cache::with_weighter(bytes_max / ROW_BYTES_USUAL, bytes_max as u64, Allocated);
+        let rows = Cache::with_weighter(bytes_max as u64, Allocated);
         Segment { rows, bytes_max, writes: [0; COUNTERS] }
     }
 

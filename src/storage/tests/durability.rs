@@ -406,7 +406,7 @@ fn helper_process_that_writes_until_it_is_killed() {
     let Some(directory) = std::env::var_os(CHILD) else { return };
     let store = open(Path::new(&directory)).unwrap();
     let writer = LogWriter::start(store.clone()).unwrap();
-    for index in 1.. {
+    for index in 1..u64::MAX {
         let entry = Bytes::from(format!("entry {index}"));
         let done = Box::new(move |result: crate::Result<()>| {
             result.unwrap();

@@ -93,7 +93,7 @@ fn compaction_drops_the_versions_that_no_read_after_the_trim_horizon_needs() {
         trim(&*engine, 10);
         assert_eq!(left(&*engine), ["a@12", "a@7", "b@2", "d@11", "d@3", "f@2"]);
         // The deleted and expired keys must not become visible again, not even to a reader at the horizon.
-        for key in [b'c', b'e', b'g'] {
+        for key in *b"ceg" {
             let newest = mvcc::history(&*engine, &encoded(&[key]), Timestamp::MAX, 9, usize::MAX).unwrap();
             assert!(newest.is_empty());
         }

@@ -145,7 +145,7 @@ impl Session {
                 let values = vec![format!("\"u{user}\"")];
                 let parent =
                     Reference { columns: ["user".to_owned()].into(), values, is_exact: false, deletes_children: true };
-                EventKind::Cascaded { table: first + place.table, parent: Some(parent).filter(|_| user > 0) }
+                EventKind::Cascaded { table: first + place.table, parent: (user > 0).then_some(parent) }
             }
             Change::Row(old, new) => {
                 let table = first + old.or(new).expect("a change has a row").place.table;

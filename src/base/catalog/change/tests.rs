@@ -288,7 +288,7 @@ impl goldenscript::Runner for Script {
                 let tables = directory.tables().map(|table| table.descriptor.id).filter(|id| *id != TableId::SYSTEM);
                 let hold = HoldRow { tables: tables.collect(), from, until_ms: 1_000, awaits_next: false };
                 let now_ms = args.take_key("now").unwrap_or("0").parse()?;
-                hold_history(&directory, &place, Some(&hold).filter(|_| from > Timestamp::ZERO), now_ms)
+                hold_history(&directory, &place, (from > Timestamp::ZERO).then_some(&hold), now_ms)
             }
             "note-desired" => note_desired(&directory),
             // Simulates an older build, which does not know the field and writes the row without it.

@@ -30,7 +30,7 @@ impl<'a> Object<'a> {
     pub fn unwrapped(&self) -> Option<(&'a str, &'a str)> {
         let schema = self.get("schema").filter(|_| self.0.len() == 2)?;
         let is_schema = schema == "null" || (schema.starts_with('{') && schema.contains("\"type\""));
-        Some((schema, self.get("payload")?)).filter(|_| is_schema)
+        is_schema.then_some((schema, self.get("payload")?))
     }
 }
 

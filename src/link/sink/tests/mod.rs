@@ -14,6 +14,7 @@ use serde_json::Value;
 use sha2::{Digest, Sha256};
 use tempfile::TempDir;
 use trivet_base::runtime::{Clock, sleep, timeout};
+use trivet_base::text::hex;
 use trivet_base::types::{LinkId, Row, Timestamp};
 
 use super::{Context, Failure, FileSink, Folder, Sent, Sink, WebhookReceiver, WebhookSink, try_folder};
@@ -164,7 +165,7 @@ fn consume(read: impl Fn(&str) -> Option<Vec<u8>>) -> u64 {
         }
         let expected = serde_json::json!({
             "format": 1, "link": "out", "link_id": "00000000000000ab", "table": "t", "file": name, "first": first,
-            "next": next, "bytes": file.len(), "sha256": format!("{:x}", Sha256::digest(&file)), "position": at(next),
+            "next": next, "bytes": file.len(), "sha256": hex(&Sha256::digest(&file)), "position": at(next),
         });
         assert!(manifest == expected && next > first, "{manifest} is not {expected}");
     }
