@@ -58,6 +58,11 @@ pub fn too_deep() -> Error {
 fn syntax_error(expression: &str, errors: &ParseErrors) -> Error {
     const INVALID: &str = "is not a valid CEL expression";
     let Some(error) = errors.errors.iter().min_by_key(|error| error.pos) else { return Error::invalid(INVALID) };
+    // The parser has a higher limit of its own, and its errors have no kinds.
+    if error.msg.contains("Recursion limit") {
+        return too_deep();
+    }
+
     let line = error.pos.0.max(1).unsigned_abs();
     let column = error.pos.1.max(1).unsigned_abs();
 
