@@ -109,6 +109,11 @@ const LOG_FILES_BEFORE_COMPACTION: i32 = 8;
 /// into a few more files, but compaction rewrites data less often, which matters more: with four files, compaction
 /// takes two fifths of the processor time under a write load. Reads of single keys skip files by their filters.
 const DATA_FILES_BEFORE_COMPACTION: i32 = 8;
+/// The level that receives the new files of family `Data` holds at most this many memtables. Each compaction of new
+/// files rewrites all of it, so RocksDB's fixed size would make a store with small memtables write several times as much.
+const BASE_LEVEL_MEMTABLES: usize = 2 * DATA_FILES_BEFORE_COMPACTION as usize;
+/// Largest size of that level, which is RocksDB's default.
+const BASE_LEVEL_BYTES_MAX: usize = 256 << 20;
 /// Maximum number of table files kept open. Others are opened again when they are read.
 const OPEN_FILES_MAX: i32 = 512;
 /// Table files are written to the disk in steps of this size, so that the log's fsync never waits for the whole output
@@ -180,6 +185,7 @@ pub(super) fn families(
     data.set_memtable_prefix_bloom_ratio(MEMTABLE_BLOOM);
     data.set_compaction_filter_factory(TrimFilterFactory::new(horizons.clone()));
     data.set_level_zero_file_num_compaction_trigger(DATA_FILES_BEFORE_COMPACTION);
+    data.set_max_bytes_for_level_base((memtable * BASE_LEVEL_MEMTABLES).min(BASE_LEVEL_BYTES_MAX) as u64);
     data.set_periodic_compaction_seconds(PERIODIC_COMPACTION_SECONDS);
 
     // The zeros are options of zlib, and the size of a dictionary.
@@ -272,7 +278,39 @@ fn has_no_prefix(_: &[u8]) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use bytes::Bytes;
+    use rocksdb::WaitForCompactOptions;
+    use trivet_base::keyspace::{Layout, version};
+    use trivet_base::types::{Partitioning, TableId, Timestamp};
+
+    use super::super::Rocks;
     use super::*;
+    use crate::{Batch, Engine};
+
+    #[test]
+    fn a_store_with_small_memtables_does_not_merge_new_files_with_all_its_data() {
+        const LAST_LEVEL: u64 = 6;
+        const ROWS: u64 = 3_000;
+        const ROWS_PER_FILE: u64 = 50;
+        let directory = tempfile::tempdir().unwrap();
+        let store = Rocks::open(&Options { write_buffer_bytes: 256 << 10, ..Options::new(directory.path()) }).unwrap();
+        let layout = Layout { table: TableId(1), partitioning: Partitioning::Range { group_delimiter: None } };
+        let scatter = |number: u64| number.wrapping_mul(0x9E37_79B9_7F4A_7C15).to_be_bytes();
+
+        // Each compaction ends before the next file, so their number does not depend on the machine's speed.
+        for row in 0..ROWS {
+            let value: Bytes = (row * 100..row * 100 + 100).flat_map(scatter).collect();
+            let mut batch = Batch::new();
+            batch.put(Family::Data, version::key(&layout.encode(&scatter(row)), Timestamp(1)), value);
+            store.write(batch).unwrap();
+            if row % ROWS_PER_FILE == 0 {
+                store.db().wait_for_compact(&WaitForCompactOptions::default()).unwrap();
+            }
+        }
+
+        let base_level = store.property(Family::Data, "rocksdb.base-level");
+        assert!((1..LAST_LEVEL).contains(&base_level), "new files go to level {base_level}");
+    }
 
     #[test]
     fn background_jobs_follow_the_cores_within_the_memory() {
