@@ -8,7 +8,17 @@ import sys
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from . import counters, goals, job, memory, memory_cap, past_orders, postgres, steady, stores
+from . import (
+    counters,
+    goals,
+    job,
+    memory,
+    memory_cap,
+    past_orders,
+    postgres,
+    steady,
+    stores,
+)
 from .memory_cap import MemoryCap
 from .order_service import OrderService
 from .shop import LIST_ORDERS
