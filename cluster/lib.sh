@@ -137,7 +137,7 @@ build_environment() {
   [[ $ROOT != *[[:space:]]* ]] || export MAKEFILES=${MAKEFILES:-}
   # Cargo compares only the times of files, so it would take the newer build of another checkout for this one's.
   if [ "$(cat "$CARGO_TARGET_DIR/checkout" 2>/dev/null)" != "$ROOT" ]; then
-    rm -rf "$CARGO_TARGET_DIR"/*/.fingerprint/{trivet,jepsen}-*
+    rm -rf "$CARGO_TARGET_DIR"/*/build/{trivet,trivet-*,jepsen}/*/fingerprint
     mkdir -p "$CARGO_TARGET_DIR" && echo "$ROOT" >"$CARGO_TARGET_DIR/checkout"
   fi
 }
