@@ -73,7 +73,7 @@ async fn deletions_work_and_views_follow_them_while_half_of_the_reserve_is_left(
 #[ignore = "slice tools"]
 async fn the_order_tables_move_to_an_added_node_before_their_disk_is_full() {
     let Some((mut cluster, disks)) = three_small_disks().await else { return };
-    cluster.trivet(&["order", "setup", "--shards", "1", "--deadline", "60s"]).ok();
+    cluster.trivet(&["order", "setup", "--products", "--shards", "1", "--deadline", "60s"]).ok();
     fill_to(&cluster, &disks[..1], SHORT_BYTES, 2.0).await;
     cluster.newcomer(4).relax_timers();
     cluster.start(4);
