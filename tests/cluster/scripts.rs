@@ -171,7 +171,7 @@ fn the_sale_is_exact_on_five_nodes_while_the_orders_split() {
     local.script("up", &["--no-demo", "--nodes", "5"]).ok();
 
     let out = local.script("sale", &["--split", "--buyers", "2000", "--items", "2000", "--time", "15s"]).ok();
-    for words in ["of orders has split", "kill -9 of node", "2000 reservations, 2000 orders, stock 0\nproven"] {
+    for words in ["of orders has split", "kill -9 of node", "2000 promised, 2000 orders, stock 0\nproven"] {
         assert!(out.contains(words), "{words}: {out}");
     }
 }

@@ -40,6 +40,9 @@ pub struct Args {
     /// The buyers arrive within this time, faster and faster
     #[arg(long, value_name = "DURATION", default_value = "20s", value_parser = time::parse_duration)]
     time: Duration,
+    /// Run even if the cluster has other orders; those of the sale then count in their totals
+    #[arg(long)]
+    beside_orders: bool,
 }
 
 /// Runs `bench sale`.
@@ -49,7 +52,11 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
     }
 
     let options = Options { deadline: global.deadline, near_cache_bytes: NEAR_BYTES, ..Options::default() };
-    let shop = Arc::new(Shop::open(global.connect_with(options).await?, args.items).await?);
+    let client = global.connect_with(options).await?;
+    if !args.beside_orders {
+        crate::real_shop::refuse(&client).await?;
+    }
+    let shop = Arc::new(Shop::open(client, args.items).await?);
 
     // Only `sell` ends without an error. That stops the board.
     tokio::select! {

@@ -47,8 +47,6 @@ pub struct Shop {
 impl Shop {
     /// Creates the missing tables, and stores the stock.
     pub async fn open(client: Client, items: u32) -> Ended<Shop> {
-        crate::real_shop::refuse(&client).await?;
-
         let orders = Orders::new(client.clone());
         set_up(&client, &SetUp { checkout: true, ..SetUp::default() }).await?;
         crate::table(&client, NAME, 0, true).await?;
