@@ -233,7 +233,9 @@ async fn an_order_equals_a_naive_one_after_any_sequence_of_updates() {
                         expected = expected.and_then(|naive| naive.rejected(naive.before_refund.1));
                     } else if update.refund.is_none() || random(2) == 0 {
                         update = update.moving_to(to.0);
-                        expected = expected.and_then(|naive| naive.moved(to, has_steps));
+                        // A refund by amount is final, so it cannot begin a refund that could be rejected.
+                        let contradicts = update.refund.is_some() && to.0 == "refunding";
+                        expected = expected.filter(|_| !contradicts).and_then(|naive| naive.moved(to, has_steps));
                     } else if let Some(naive) = expected.as_mut().filter(|naive| naive.hundredths == 0) {
                         naive.place = ("refunded", Status::Refunded);
                     }
