@@ -198,7 +198,16 @@ class Comparison:
 
     def _check_filters(self, terms: list[Term]) -> None:
         for term in terms:
-            lines = self._succeed("scan", "t0", "--filter", term.written).lines()
+            scan = ["scan", "t0", "--filter", term.written]
+
+            # A bound refuses the values that it cannot order, until further tests exclude them.
+            has_unordered = any(same(document.get("mixed"), value) for document in self.documents for value in (True, "ab"))
+            if term.written.startswith(("mixed <", "mixed >")) and has_unordered:
+                is_refused = self.shell.run(*scan).exit_code != 0
+                self._count(f"a filter: {term.written}", None if is_refused else "it was not refused")
+                scan += ["--filter", "mixed != true", "--filter", "mixed != ab"]
+
+            lines = self._succeed(*scan).lines()
             found = {json.loads(line["value"])["id"]: True for line in lines if "key" in line}
             self._judge("a filter", term, found, lambda passes: passes or None)
 
