@@ -23,12 +23,12 @@ views_are_built() {
   ! grep -E '^\{"name":"[^"]*\.next"|"changed_rows":null' <<<"$views"
 }
 
-# Waits until the nodes have upgraded the shop, if the cluster has one. Its totals get their groups last.
-await_shop() { await has_no_previous_totals; }
-has_no_previous_totals() {
+# Waits until the nodes have upgraded the shop, if the cluster has one. The last step replaces two views.
+await_shop() { await has_no_previous_views; }
+has_no_previous_views() {
   local views
   views=$(trivet view list -o jsonl) || return
-  ! grep '^{"name":"user_stats"' <<<"$views" | grep -v group_by
+  ! grep -E '^\{"name":"(user_stats|orders_archive_by_user)"' <<<"$views" | grep -vE 'group_by|order_by'
 }
 
 # Waits until all shards of these tables are guests of carriers.
