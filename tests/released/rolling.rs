@@ -84,7 +84,7 @@ impl Clients {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice upgrades"]
+#[ignore = "slice rolling"]
 async fn no_write_is_lost_during_a_rolling_upgrade_and_downgrade() {
     let Some(released) = previous_binary() else { return };
     let (released, current) = (released.as_path(), &binary_path());

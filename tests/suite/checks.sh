@@ -162,6 +162,7 @@ check_workflows() { tests/platforms/workflows; }
 check_arm64() { tests/platforms/arm64; }
 
 check_released_data() { needs_binary && marked_tests "slice released" 1; }
+check_released_rolling() { needs_binary && marked_tests "slice rolling" 1; }
 check_released_upgrades() { needs_binary && test_prerequisites && marked_tests "slice upgrades" 1; }
 check_released_libraries() { needs_binary && test_prerequisites && tests/released/libraries; }
 check_planted() { optimised_simulation planted; }
