@@ -21,13 +21,12 @@ use crate::{Shop, setup_hint};
 /// Maximum number of rows that a search reads of one partition. With more changes, a scan of the tables is cheaper.
 const ROWS_MAX: usize = 4_096;
 
-/// When the cluster last lost writes, or began to have those of another cluster, under other times. Zero if it never has.
+/// When the cluster last took over from another cluster, or began to copy one under other times. Zero if it never has.
 fn own_history_since_ms(directory: &Directory) -> u64 {
     let floor = directory.write_floor();
     let taken_over_ms = floor.requests_from_ms.max(floor.versions_after.millis());
     let copies_since_ms = directory.mirror().filter(|row| row.role == MirrorRole::Mirror).map_or(0, |row| row.since_ms);
-    let recovered_ms = directory.recovery().map_or(0, |recovery| recovery.made_ms);
-    taken_over_ms.max(copies_since_ms).max(recovered_ms)
+    taken_over_ms.max(copies_since_ms)
 }
 
 impl Shop {
@@ -43,7 +42,9 @@ impl Shop {
     pub(crate) async fn earliest_change_ms(&self, since_ms: u64) -> Result<u64> {
         let noted = self.row(ORDER_KEYS, keys::REWOUND).await.map_err(setup_hint)?;
         let noted_ms = noted.map_or(Ok(0), |row| document::decode(ORDER_KEYS, &row.value))?;
-        let rewound_ms = noted_ms.max(own_history_since_ms(&self.newest_tables().await?.directory));
+        let replaced_ms = own_history_since_ms(&self.newest_tables().await?.directory);
+        // A recovered node serves before the catalog records its recovery.
+        let rewound_ms = noted_ms.max(replaced_ms).max(self.shared.node.recovered_ms());
 
         if (1..rewound_ms).contains(&since_ms) {
             let text = format!(

@@ -87,3 +87,14 @@ async fn a_sync_from_before_a_restore_must_begin_again() {
     assert_eq!(all.len(), 1);
     assert_eq!(since(all[0].order.changed_ms().expect("a time")).await.expect("a page").body.orders, all);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_sync_must_begin_again_before_the_catalog_records_a_recovery() {
+    let store = Store::start().await;
+    store.order_moved_through("kept", &[]).await;
+    store.pass_ms(10);
+    store.recover_at(NOW_MS + 10);
+
+    let params = PageParams::of(Selection::all().changed_since(NOW_MS));
+    refused(store.orders.page(&params).await, Reason::CursorTrimmed);
+}

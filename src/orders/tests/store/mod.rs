@@ -102,6 +102,11 @@ impl Store {
         self.state(|state| self.clock.set_wall_ms(state.rows.now_ms - ms));
     }
 
+    /// Lets the node know of a recovery from a lost quorum, before the catalog does.
+    pub(super) fn recover_at(&self, time_ms: u64) {
+        self.node.state.lock().recovered_ms = time_ms;
+    }
+
     pub(super) fn backup(&self) -> Rows {
         self.state(|state| state.rows.clone())
     }

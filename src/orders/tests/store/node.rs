@@ -70,6 +70,8 @@ pub enum Moment {
 
 #[derive(Default)]
 pub struct State {
+    /// The time of a recovery that the catalog does not record yet.
+    pub recovered_ms: u64,
     pub catalog: Catalog,
     pub rows: Rows,
     /// If set, reads of keys that are not linearizable see these rows.
@@ -113,7 +115,7 @@ impl OwnNode for MemoryNode {
 
 impl ShopNode for MemoryNode {
     fn recovered_ms(&self) -> u64 {
-        0
+        self.state.lock().recovered_ms
     }
 }
 
