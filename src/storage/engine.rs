@@ -9,7 +9,7 @@ use trivet_base::keyspace::version;
 use trivet_base::types::{Level, Timestamp};
 
 use super::misses::Misses;
-use super::mvcc::{self, Version};
+use super::mvcc::{self, CachedPage, PageLookup, ScanLimits, Version};
 use super::{Horizons, Result};
 
 /// Family of keys, called a column family in RocksDB.
@@ -155,6 +155,18 @@ pub trait Reader: Send + Sync + 'static {
     #[doc(hidden)]
     fn live_keys(&self) -> Option<&mvcc::LiveKeys> {
         None
+    }
+
+    /// Looks for the first page of an ascending scan in the row cache. `None` if the reader caches no page of this range.
+    /// The cache describes the newest state, so a snapshot has none.
+    fn cached_page(&self, range: (&[u8], &[u8]), at: Timestamp, limits: ScanLimits) -> Option<PageLookup> {
+        let _ = (range, at, limits);
+        None
+    }
+
+    /// Caches a page that was read after [`PageLookup::Miss`] with `writes`, unless its range may have changed since.
+    fn cache_page(&self, page: CachedPage, writes: u64) {
+        let _ = (page, writes);
     }
 
     /// The directory for the files of a [`Spill`](super::Spill). `None` keeps all values in memory.

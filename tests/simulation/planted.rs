@@ -73,6 +73,9 @@ found! {
         AmountCopiedAsWritten;
         ColdKeyAbsent;
         PartlyCachedPage;
+        CachedPageTooNew;
+        CachedPageKeepsDeletedRow;
+        CachedPageMissesWrite;
         CarriedOutcomeSkipped;
         ExpiryPassedEarly;
         AttachedOutOfStep;

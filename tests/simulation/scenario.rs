@@ -275,6 +275,9 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
         Bug::AmountCopiedAsWritten
         | Bug::ColdKeyAbsent
         | Bug::PartlyCachedPage
+        | Bug::CachedPageTooNew
+        | Bug::CachedPageKeepsDeletedRow
+        | Bug::CachedPageMissesWrite
         | Bug::CarriedOutcomeSkipped
         | Bug::ExpiryPassedEarly
         | Bug::AttachedOutOfStep

@@ -241,6 +241,12 @@ bugs! {
     ColdKeyAbsent = "cold-key-absent";
     /// A state machine treats the cached rows of a page as the whole page.
     PartlyCachedPage = "partly-cached-page";
+    /// A cached page shows rows that are newer than its reader's timestamp.
+    CachedPageTooNew = "cached-page-too-new";
+    /// A cached page keeps a row after its deletion.
+    CachedPageKeepsDeletedRow = "cached-page-keeps-deleted-row";
+    /// A page is cached although its range was written during the scan.
+    CachedPageMissesWrite = "cached-page-misses-write";
     /// A restarted replica does not search versions for the outcomes of requests from before its start.
     CarriedOutcomeSkipped = "carried-outcome-skipped";
     /// The time of an idle shard passes an expiry that has not left the history window.

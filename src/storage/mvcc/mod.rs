@@ -17,8 +17,10 @@
 //! page over many deleted keys ends early, and returns a position at which to continue.
 //!
 //! The scans of clients ([`IndexedScan`]) also skip dead keys by an index in memory (`live_keys`, `stretch`,
-//! `skipping`). The state machine scans without it, so replicas cannot diverge through that index.
+//! `skipping`), and find short pages in the row cache (`cached_page`). The state machine scans without both, so replicas
+//! cannot diverge through them.
 
+mod cached_page;
 mod live_keys;
 mod scans;
 mod skipping;
@@ -29,6 +31,7 @@ use trivet_base::keyspace::version;
 use trivet_base::transient;
 use trivet_base::types::{RequestId, Timestamp};
 
+pub use self::cached_page::{CachedPage, PageLookup};
 pub(crate) use self::live_keys::IndexThresholds;
 pub use self::live_keys::LiveKeys;
 pub(crate) use self::scans::scan_newest;

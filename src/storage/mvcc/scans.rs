@@ -5,6 +5,7 @@ use trivet_base::keyspace::version;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::Timestamp;
 
+use super::cached_page::{CachedPage, PageLookup};
 use super::live_keys::IndexAdvice;
 use super::skipping::Skipper;
 use super::stretch::{Lifetime, ScanPosition};
@@ -114,11 +115,18 @@ pub struct IndexedScan {
 impl IndexedScan {
     /// Reads one page of `[start, end)`. Reads the disk: call it where blocking is allowed.
     pub fn read(&self, reader: &dyn Reader, start: &[u8], end: &[u8]) -> Result<ScanResult> {
+        let writes = match self.look_up(reader, (start, end)) {
+            Some(PageLookup::Hit(result)) => return Ok(result),
+            Some(PageLookup::Miss(writes)) => Some(writes),
+            None => None,
+        };
+
         let mut page = self.page(reader, start, end);
         let filled = page.fill(&mut *reader.cursor(Family::Data, start, end), self.reverse);
         count_entries(reader, page.steps);
 
         filled?;
+        page.cache(reader, (start, end), writes);
         page.finish(reader, |start, end| Some(reader.cursor(Family::Data, start, end)))
     }
 
@@ -127,6 +135,12 @@ impl IndexedScan {
         if self.limits.rows_max > CACHED_ROWS_MAX {
             return None;
         }
+
+        let writes = match self.look_up(reader, (start, end)) {
+            Some(PageLookup::Hit(result)) => return Some(result),
+            Some(PageLookup::Miss(writes)) => Some(writes),
+            None => None,
+        };
 
         let mut page = self.page(reader, start, end);
         page.steps_max = CACHED_STEPS_MAX;
@@ -139,7 +153,22 @@ impl IndexedScan {
         if page.result.next.is_some() && !page.has_all_rows() {
             return None;
         }
+        page.cache(reader, (start, end), writes);
         page.finish(reader, |start, end| reader.cached_cursor(Family::Data, start, end)).ok()
+    }
+
+    /// Asks the row cache for the page. `None` if it does not keep such pages.
+    fn look_up(&self, reader: &dyn Reader, range: (&[u8], &[u8])) -> Option<PageLookup> {
+        let is_short = (1..=CACHED_ROWS_MAX).contains(&self.limits.rows_max);
+        if self.reverse || self.limits.count_only || !is_short {
+            return None;
+        }
+
+        let found = reader.cached_page(range, self.position.at, self.limits)?;
+        if let (PageLookup::Hit(result), Some(index)) = (&found, reader.live_keys()) {
+            index.metrics.rows.increment(result.count);
+        }
+        Some(found)
     }
 
     fn page<'a>(&self, reader: &'a dyn Reader, start: &'a [u8], end: &'a [u8]) -> PageBuilder<'a> {
@@ -165,6 +194,8 @@ struct PageBuilder<'a> {
     /// The rest of the allocation that the rows share. `None` if each row owns its memory, so that it can be kept alone.
     buffer: Option<BytesMut>,
     skipper: Option<Skipper<'a>>,
+    /// Whether the newest version of each visited key is a row of the page.
+    has_only_newest_rows: bool,
     at: Timestamp,
     now_ms: u64,
     limits: ScanLimits,
@@ -179,6 +210,7 @@ impl PageBuilder<'_> {
             steps_max: SCAN_STEPS_MAX,
             buffer: None,
             skipper: None,
+            has_only_newest_rows: true,
             at,
             now_ms,
             limits: ScanLimits { rows_max: limits.rows_max.max(1), ..limits },
@@ -230,6 +262,7 @@ impl PageBuilder<'_> {
                 state
             };
 
+            self.has_only_newest_rows &= state == KeyState::Live && timestamp <= self.at;
             if state == KeyState::Dead
                 && let Some(skipper) = &mut self.skipper
             {
@@ -343,6 +376,16 @@ impl PageBuilder<'_> {
         self.has_all_rows()
             || (!self.result.rows.is_empty() && self.bytes >= self.limits.bytes_max)
             || self.steps >= self.steps_max
+    }
+
+    /// Offers the page to the row cache, if its lookup there has found the write counter at `writes`.
+    fn cache(&self, reader: &dyn Reader, range: (&[u8], &[u8]), writes: Option<u64>) {
+        let is_whole = self.has_all_rows() || self.result.next.is_none();
+        if let Some(writes) = writes.filter(|_| self.has_only_newest_rows && is_whole)
+            && let Some(page) = CachedPage::of(range, &self.result, self.limits.rows_max)
+        {
+            reader.cache_page(page, writes);
+        }
     }
 
     /// Completes an indexed page, and lets the index learn from it. `open` creates a cursor for a range.

@@ -11,7 +11,7 @@
 //! - the store's directory, with a precise error when it cannot be opened (`directory.rs`);
 //! - lasting failures: after a failed sync, all writes and syncs fail, so the log writer ends the process;
 //! - the trimming of history (`../filter.rs`);
-//! - a cache of rows, which answers most reads of single keys (`rows.rs`);
+//! - a cache of rows, which answers most reads of single keys and of short pages (`rows.rs`);
 //! - pauses of flushes and compactions while the node is overloaded (`background.rs`);
 //! - large batches that need little memory (`large_batch.rs`);
 //! - atomic installs. The files of a snapshot are ingested together with small files that each hold only a range
@@ -54,7 +54,7 @@ use self::reader::{BlockCaching, PointReads, RocksSnapshot};
 use self::rows::RowCache;
 use self::table::TableFile;
 use super::misses::Misses;
-use super::mvcc::{self, Version};
+use super::mvcc::{self, CachedPage, PageLookup, ScanLimits, Version};
 use super::{
     Batch, Cursor, Engine, Error, Family, Horizons, Lookup, Mutation, RESERVE_BYTES, RESERVE_PART, Ranges, Reader,
     Result, TableWriter, Tier, metrics, sweep,
@@ -335,6 +335,14 @@ impl Reader for Rocks {
 
     fn live_keys(&self) -> Option<&mvcc::LiveKeys> {
         Some(&self.live_keys)
+    }
+
+    fn cached_page(&self, range: (&[u8], &[u8]), at: Timestamp, limits: ScanLimits) -> Option<PageLookup> {
+        self.rows.find_page(range, at, limits)
+    }
+
+    fn cache_page(&self, page: CachedPage, writes: u64) {
+        self.rows.put_page(page, writes);
     }
 
     fn spill_directory(&self) -> Option<PathBuf> {

@@ -1,4 +1,4 @@
-//! The row cache: the newest versions of keys that were read.
+//! The row cache: the newest versions of keys that were read, and short pages of scans.
 //!
 //! For each lookup, RocksDB searches two memtables, several indexes and a block. That takes several microseconds, even
 //! if all of it is in memory. This cache answers with one access to a hash table.
@@ -11,19 +11,24 @@
 //!   their keys had no version, so RocksDB has no newer one. Other rows are not cached when they are written, because
 //!   many are never read, and most are read on only one of their replicas.
 //!
+//! A page follows the same rules. It is cached if its range lies in one *bucket*: the keys with the same first bytes, which
+//! are one slot of a hash table. The bucket has the write counter, and a writer finds the pages of a key through it.
+//!
 //! If the newest version of a key is a deletion or has expired, compaction can remove it from RocksDB while it stays in
 //! this cache. That changes no response, because readers treat such a version like a missing key.
 
 use std::hash::BuildHasher;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use bytes::Bytes;
 use parking_lot::{Mutex, MutexGuard};
 use quick_cache::DefaultHashBuilder;
 use trivet_base::keyspace::version::{self, TIMESTAMP_BYTES};
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::spawn_blocking;
 use trivet_base::types::Timestamp;
 
+use super::super::mvcc::{CachedPage, PageLookup, ScanLimits};
 use super::super::{Batch, Family, Lookup, Mutation, Result, Tier};
 use super::segment::{COUNTERS, Segment};
 
@@ -31,9 +36,20 @@ use super::segment::{COUNTERS, Segment};
 const SEGMENT_BYTES_MIN: usize = 1 << 20;
 /// Maximum number of segments. Each has a lock and a hash table, and its readers wait while this table grows.
 const SEGMENTS_MAX: usize = 256;
+/// The keys of a bucket share this many bytes: the id of their table, and two more.
+const BUCKET_BYTES: usize = 6;
 
 /// A stored version: its data key (the encoded key and the timestamp) and its value.
 type Row = (Bytes, Bytes);
+
+/// The key under which the pages of a bucket are cached. No encoded key has its last byte.
+type BucketKey = [u8; BUCKET_BYTES + 1];
+
+fn bucket_of(key: &[u8]) -> Option<BucketKey> {
+    let mut bucket = [0xFF; BUCKET_BYTES + 1];
+    bucket[..BUCKET_BYTES].copy_from_slice(key.get(..BUCKET_BYTES)?);
+    Some(bucket)
+}
 
 /// What the cache knew of a key when a lookup began.
 pub(super) enum Cached {
@@ -49,6 +65,8 @@ pub(super) struct RowCache {
     hasher: DefaultHashBuilder,
     /// The number of the last write of any key.
     writes: AtomicU64,
+    /// By the last byte of a table's id: whether a scan has looked for a page. Writes to other tables skip their buckets.
+    has_pages: [AtomicBool; 256],
 }
 
 impl RowCache {
@@ -56,7 +74,8 @@ impl RowCache {
     pub(super) fn new(bytes: usize) -> RowCache {
         let count = (bytes / SEGMENT_BYTES_MIN).clamp(1, SEGMENTS_MAX);
         let segments = (0..count).map(|_| Mutex::new(Segment::new(bytes / count))).collect();
-        RowCache { segments, hasher: DefaultHashBuilder::default(), writes: AtomicU64::new(0) }
+        let has_pages = [const { AtomicBool::new(false) }; 256];
+        RowCache { segments, hasher: DefaultHashBuilder::default(), writes: AtomicU64::new(0), has_pages }
     }
 
     /// Locks the segment of an encoded key. Also returns the index of the key's write counter.
@@ -121,9 +140,50 @@ impl RowCache {
         if newest.0 >= from { Ok(Lookup::Found(newest)) } else { read(from) }
     }
 
+    /// Begins the scan of a range. `None` unless it lies in one bucket.
+    pub(super) fn find_page(&self, range: (&[u8], &[u8]), at: Timestamp, limits: ScanLimits) -> Option<PageLookup> {
+        let bucket = bucket_of(range.0).filter(|bucket| range.1.starts_with(&bucket[..BUCKET_BYTES]))?;
+
+        // A writer that has not seen this flag has already written to RocksDB, so the scan finds its rows there.
+        if !self.table_flag(&bucket).load(Ordering::SeqCst) {
+            self.table_flag(&bucket).store(true, Ordering::SeqCst);
+        }
+
+        let (mut segment, counter) = self.lock(&bucket);
+        let found = segment.read_page(&bucket, range, |page| page.read(at, limits));
+        Some(found.map_or(PageLookup::Miss(segment.writes[counter]), PageLookup::Hit))
+    }
+
+    /// Caches the page of a scan that has read RocksDB after [`RowCache::find_page`].
+    pub(super) fn put_page(&self, page: CachedPage, writes: u64) {
+        let Some(bucket) = bucket_of(page.range().0) else { return };
+        let (mut segment, counter) = self.lock(&bucket);
+        if segment.writes[counter] == writes || planted::is(Bug::CachedPageMissesWrite) {
+            segment.put_page(&bucket, page);
+        }
+    }
+
+    fn table_flag(&self, bucket: &BucketKey) -> &AtomicBool {
+        &self.has_pages[usize::from(bucket[size_of::<u32>() - 1])]
+    }
+
+    /// Updates the pages that cover a data key. `stored` is its new value, or `None` if it was removed.
+    fn write_to_pages(&self, key: &[u8], stored: Option<&Bytes>) {
+        let Some((prefix, timestamp)) = version::split(key) else { return };
+        let Some(bucket) = bucket_of(prefix).filter(|bucket| self.table_flag(bucket).load(Ordering::SeqCst)) else {
+            return;
+        };
+        self.lock_for_write(&bucket).update_pages(&bucket, |page| {
+            !page.covers(prefix) || stored.is_some_and(|stored| page.write(prefix, timestamp, stored))
+        });
+    }
+
     /// Updates the cache after RocksDB has written this batch. The write may return only after this call.
     /// `created` has the encoded keys whose rows enter the cache, in the order of the batch.
     pub(super) fn written(&self, batch: &Batch, created: &[Bytes]) {
+        // Orders the write to RocksDB before the loads of `has_pages`.
+        std::sync::atomic::fence(Ordering::SeqCst);
+
         // Only the first change of a created key adds its row. Further changes treat it like any cached row.
         let mut created = created.iter().peekable();
         for change in &batch.changes {
@@ -131,10 +191,12 @@ impl RowCache {
                 Mutation::Put(Family::Data, key, stored) => {
                     let is_created = created.next_if(|encoded| encoded[..] == *version::prefix(key)).is_some();
                     self.put_version(key, stored, is_created);
+                    self.write_to_pages(key, Some(stored));
                 }
                 Mutation::Delete(Family::Data, key) => {
                     let prefix = version::prefix(key);
                     self.lock_for_write(prefix).remove(prefix);
+                    self.write_to_pages(key, None);
                 }
                 Mutation::DeleteRange(Family::Data, ..) => self.clear(),
                 Mutation::Put(..) | Mutation::Delete(..) | Mutation::DeleteRange(..) => {}

@@ -1,8 +1,10 @@
-//! One part of the row cache: its rows, the memory that they take, and the counters that reveal concurrent writes.
+//! One part of the row cache: its rows and pages, the memory that they take, and the counters that reveal concurrent writes.
 
 use bytes::Bytes;
 use quick_cache::Weighter;
 use quick_cache::unsync::Cache;
+
+use crate::mvcc::CachedPage;
 
 /// Larger rows are not cached. Each would evict hundreds of small ones.
 const ROW_BYTES_MAX: usize = 16 << 10;
@@ -13,18 +15,33 @@ const INDEX_STEPS: usize = 64;
 /// Number of write counters. A write also keeps concurrent readers of other keys with its counter from caching a row.
 pub(super) const COUNTERS: usize = 64;
 
+/// Maximum number of pages in one bucket. Each write to the bucket compares its key with all of them.
+const BUCKET_PAGES_MAX: usize = 4;
+
+/// What a segment keeps under one key.
+enum Contents {
+    /// The row of an encoded key in one allocation: `encoded key ‖ !timestamp ‖ stored value`.
+    Row(Bytes),
+    /// The pages of a bucket, the oldest first.
+    Pages(Vec<CachedPage>),
+}
+
 #[derive(Clone)]
 struct Allocated;
 
-impl Weighter<Bytes, Bytes> for Allocated {
-    fn weight(&self, _: &Bytes, row: &Bytes) -> u64 {
-        (crate::budget::allocated(row.len()) + REFERENCES_BYTES) as u64
+impl Weighter<Bytes, Contents> for Allocated {
+    fn weight(&self, _: &Bytes, contents: &Contents) -> u64 {
+        let bytes = match contents {
+            Contents::Row(row) => crate::budget::allocated(row.len()),
+            Contents::Pages(pages) => pages.iter().map(CachedPage::memory).sum(),
+        };
+        (bytes + REFERENCES_BYTES) as u64
     }
 }
 
-/// Rows by their encoded keys. A row is one allocation, `encoded key ‖ !timestamp ‖ stored value`.
+/// Rows by their encoded keys, and pages by their buckets.
 pub(super) struct Segment {
-    rows: Cache<Bytes, Bytes, Allocated>,
+    rows: Cache<Bytes, Contents, Allocated>,
     bytes_max: usize,
     /// The number of the last write, by the hash of its key.
     pub writes: [u64; COUNTERS],
@@ -39,7 +56,62 @@ impl Segment {
 
     /// The row of an encoded key.
     pub fn get(&self, prefix: &[u8]) -> Option<&Bytes> {
-        self.rows.get(prefix)
+        match self.rows.get(prefix)? {
+            Contents::Row(row) => Some(row),
+            Contents::Pages(_) => None,
+        }
+    }
+
+    /// Calls `read` with the page of a range, if the bucket has one.
+    pub fn read_page<T>(
+        &mut self,
+        bucket: &[u8],
+        range: (&[u8], &[u8]),
+        read: impl FnOnce(&mut CachedPage) -> Option<T>,
+    ) -> Option<T> {
+        let Contents::Pages(pages) = &mut *self.rows.get_mut(bucket)? else { return None };
+        pages.iter_mut().find(|page| page.range() == range).and_then(read)
+    }
+
+    /// Adds a page to its bucket, in place of an earlier one of the same range.
+    pub fn put_page(&mut self, bucket: &[u8], page: CachedPage) {
+        let mut pages = self.take_pages(bucket);
+        pages.retain(|known| known.range() != page.range());
+        if pages.len() == BUCKET_PAGES_MAX {
+            pages.remove(0);
+        }
+
+        pages.reserve_exact(1);
+        pages.push(page);
+        self.insert(Bytes::copy_from_slice(bucket), Contents::Pages(pages));
+    }
+
+    /// Calls `update` for each page of a bucket, and removes those for which it returns false.
+    pub fn update_pages(&mut self, bucket: &[u8], update: impl FnMut(&mut CachedPage) -> bool) {
+        let is_empty = match self.rows.peek_mut(bucket).as_deref_mut() {
+            Some(Contents::Pages(pages)) => {
+                pages.retain_mut(update);
+                pages.is_empty()
+            }
+            _ => return,
+        };
+
+        if is_empty {
+            self.remove(bucket);
+        } else if self.rows.weight() > self.rows.capacity() {
+            // A value that grows in place evicts nothing, unlike one that is replaced.
+            let pages = Contents::Pages(self.take_pages(bucket));
+            let is_no_use = true;
+            let _ = self.rows.replace(Bytes::copy_from_slice(bucket), pages, is_no_use);
+        }
+    }
+
+    /// Takes the pages out of a bucket, which keeps its place in the order of eviction.
+    fn take_pages(&mut self, bucket: &[u8]) -> Vec<CachedPage> {
+        match self.rows.peek_mut(bucket).as_deref_mut() {
+            Some(Contents::Pages(pages)) => std::mem::take(pages),
+            _ => Vec::new(),
+        }
     }
 
     /// Replaces the row of an encoded key, or removes it if the new one is too large. The row is copied, because a slice
@@ -50,7 +122,11 @@ impl Segment {
         }
 
         let row = Bytes::from([key, stored].concat());
-        self.rows.insert(row.slice(..prefix.len()), row);
+        self.insert(row.slice(..prefix.len()), Contents::Row(row));
+    }
+
+    fn insert(&mut self, key: Bytes, contents: Contents) {
+        self.rows.insert(key, contents);
 
         // The cache weighs only the rows, so a growing index must lower its capacity.
         let index = self.index_bytes().next_multiple_of((self.bytes_max / INDEX_STEPS).max(1));

@@ -1,5 +1,6 @@
 //! Tests of both engines: equal behaviour, durability, installs, trimming and the log writer.
 
+mod cached_pages;
 mod caches;
 mod changes;
 mod dead_keys;
