@@ -99,8 +99,8 @@ const RAFT_MEMTABLE_BYTES_MAX: usize = 1 << 20;
 const RAFT_MEMTABLE_PART: usize = 16;
 /// Total size of the write-ahead log's files. Beyond it, RocksDB flushes the family that still needs the oldest file.
 const LOG_FILES_BYTES_MAX: u64 = 96 << 20;
-/// Number of old files of the write-ahead log that are kept for reuse. An fsync is 5 to 30% cheaper if the file's
-/// blocks are already allocated.
+/// Number of old files of the write-ahead log that are kept for reuse. An fsync of a file that does not grow writes no
+/// metadata, which can halve its time.
 pub(super) const RECYCLED_LOG_FILES: usize = 2;
 /// Number of new files of family `Log` that starts a compaction. By then most of their entries have been purged and
 /// need not be rewritten. Entries are read by scans of one group, so a few more files cost little.
@@ -147,6 +147,9 @@ pub(super) fn database(options: &Options) -> rocksdb::Options {
     // Only the log writer decides when buffered bytes go to the file: one write and one fsync per batch.
     db.set_manual_wal_flush(true);
     db.set_recycle_log_file_num(RECYCLED_LOG_FILES);
+    // All families change their memtables together. So the files of the write-ahead log have equal sizes and end one at
+    // a time, and each is reused. Otherwise family `Raft` would keep many of them, and most would be deleted.
+    db.set_atomic_flush(true);
     db.set_max_total_wal_size(LOG_FILES_BYTES_MAX);
 
     db.set_db_write_buffer_size(options.write_buffer_bytes);
