@@ -27,6 +27,8 @@ use super::key::{self, TagValues};
 const VALUE_BYTES_USUAL: usize = 24;
 /// The same for each number in its totals.
 const SUM_BYTES_USUAL: usize = 12;
+/// The totals of a group need no allocation for this number of sums.
+const SUMS_USUAL: usize = 16;
 
 /// The rows that a shard of the view holds.
 pub trait Members {
@@ -49,7 +51,7 @@ pub trait Members {
 
 /// Applies effects and returns the changed rows by key; the value `None` means that the row is deleted. Keys and values
 /// may be [`transient`] strings.
-pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Option<Bytes>)>> {
+pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<BTreeMap<Bytes, Option<Bytes>>> {
     let mut rows = RowOverlay { rows, changed: BTreeMap::new() };
     for effect in effects {
         match &effect.change {
@@ -73,14 +75,14 @@ pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Optio
 
     // A repair relies on this: it leaves a row alone only if the row has a newer version.
     debug_assert!(effects.iter().all(|it| rows.changed.contains_key(&it.key())), "an effect did not write its row");
-    Ok(rows.changed.into_iter().collect())
+    Ok(rows.changed)
 }
 
 /// The totals of a group, kept in a hidden row as `COUNT SUM SUM …`, each number written as in the visible row. An
 /// average, and a sum that can be null, has two: of its field, and of the number of values.
 pub(crate) struct GroupTotals {
     pub count: i64,
-    pub sums: Vec<Decimal>,
+    pub sums: SmallVec<Decimal, SUMS_USUAL>,
 }
 
 impl GroupTotals {
@@ -88,7 +90,7 @@ impl GroupTotals {
     pub fn parse(stored: &[u8], sums: usize) -> Option<GroupTotals> {
         let mut words = std::str::from_utf8(stored).ok()?.split(' ');
         let count = words.next()?.parse().ok()?;
-        let mut read = Vec::with_capacity(sums);
+        let mut read = SmallVec::new();
         for word in words {
             read.push(Decimal::parse_total(word)?);
         }
@@ -208,7 +210,8 @@ impl RowOverlay<'_> {
         let stored = self.get(&totals_key)?.and_then(|stored| GroupTotals::parse(&stored, sums.len()));
         let former_numbers = stored.as_ref().map(|totals| layout.numbers_in(totals));
 
-        let mut totals = stored.unwrap_or_else(|| GroupTotals { count: 0, sums: vec![Decimal::default(); sums.len()] });
+        let mut totals = stored
+            .unwrap_or_else(|| GroupTotals { count: 0, sums: smallvec::from_elem(Decimal::default(), sums.len()) });
         totals.count = totals.count.saturating_add(count);
         for (total, sum) in totals.sums.iter_mut().zip(sums) {
             *total = total.plus(*sum);

@@ -237,7 +237,7 @@ impl StoredSum {
                 return Ok(());
             };
             self.found.sum.add_totals(&group.tag, &group.group, count, &sums);
-            group = GroupSummary { count, sums, ..group };
+            group = GroupSummary { count, sums: sums.into_vec(), ..group };
         }
 
         let tag = group.tag.clone();

@@ -9,7 +9,7 @@
 //! number that is too large is refused. A total may be larger than a single number. It would take 10^12 of the largest
 //! numbers to exceed its range, and no table has so many rows.
 
-use std::fmt;
+use std::fmt::{self, NumBuffer};
 
 use smallvec::SmallVec;
 
@@ -125,7 +125,8 @@ impl fmt::Display for Decimal {
             (whole, 0) => ("-", whole.unsigned_abs(), 0),
             (whole, parts) => ("-", whole.wrapping_add(1).unsigned_abs(), SCALE - parts),
         };
-        write!(f, "{sign}{whole}")?;
+        f.write_str(sign)?;
+        f.write_str(whole.format_into(&mut NumBuffer::new()))?;
         if parts == 0 {
             return Ok(());
         }

@@ -104,6 +104,10 @@ impl<'a> Document<'a> {
 
     /// The text of the value at a path, as written; `None` if there is no such field.
     pub fn raw(&self, path: &str) -> Option<&'a str> {
+        if !path.as_bytes().contains(&b'.') {
+            return self.field(path);
+        }
+
         let mut steps = path.split('.');
         let mut found = self.field(steps.next()?)?;
         for step in steps {
@@ -120,10 +124,18 @@ pub fn scalar_of(raw: &str) -> Option<Scalar<'_>> {
         b'n' => Scalar::Nothing,
         b't' => Scalar::Bool(true),
         b'f' => Scalar::Bool(false),
-        b'"' => Scalar::Text(serde_json::from_str::<Text<'_>>(raw).ok()?.0),
+        b'"' => Scalar::Text(text_of(raw)?),
         b'[' | b'{' => return None,
         _ => Scalar::Number(raw),
     })
+}
+
+fn text_of(raw: &str) -> Option<Cow<'_, str>> {
+    let mut json = CompactJson::new(raw);
+    match json.string().filter(|_| json.rest().is_empty()) {
+        Some(plain) => Some(Cow::Borrowed(plain)),
+        None => Some(serde_json::from_str::<Text<'_>>(raw).ok()?.0),
+    }
 }
 
 /// A JSON object with these paths and JSON texts, in this order. A path such as `a.b` gives a nested object.
@@ -208,9 +220,9 @@ pub fn collect_values<'a>(raw: &'a str, path: &str, values: &mut Vec<&'a str>) {
 }
 
 /// Appends a text, encoded as JSON.
-pub fn push_text(out: &mut String, text: &str) {
+pub fn push_text(out: &mut impl for<'t> Extend<&'t str>, text: &str) {
     if text.bytes().any(|byte| matches!(byte, b'"' | b'\\' | 0..0x20)) {
-        out.push_str(&serde_json::Value::from(text).to_string());
+        out.extend([serde_json::Value::from(text).to_string().as_str()]);
     } else {
         out.extend(["\"", text, "\""]);
     }

@@ -6,6 +6,7 @@ use std::collections::hash_map::{Entry, HashMap};
 use std::sync::Arc;
 
 use bytes::{Buf, BufMut, Bytes};
+use compact_str::CompactString;
 use trivet_base::types::{Error, Result};
 
 use super::decimal::Decimal;
@@ -52,7 +53,7 @@ pub enum RowChange {
         /// The encoded values of `group_by`, if the tag has several groups (from feature level 6). Otherwise empty.
         group: Bytes,
         /// The name of the field that holds the tag, or its first value, in the row.
-        label: String,
+        label: CompactString,
         /// The values in the row.
         told: Arc<[GroupValue]>,
         /// Number of documents added; negative if removed.
@@ -136,46 +137,56 @@ impl Effect {
     /// The form that log entries store. All releases must be able to read it.
     pub fn encode(&self) -> Bytes {
         let mut out = Vec::with_capacity(self.bytes());
+        self.put(&mut out);
+        out.into()
+    }
+
+    /// Appends the form that log entries store.
+    pub fn put(&self, out: &mut Vec<u8>) {
         out.push(FORMAT);
-        put_bytes(&mut out, &self.tag);
+        put_bytes(out, &self.tag);
 
         match &self.change {
             RowChange::Put { rest, value } => {
                 out.push(0);
-                put_bytes(&mut out, rest);
-                put_bytes(&mut out, value);
+                put_bytes(out, rest);
+                put_bytes(out, value);
             }
             RowChange::Delete { rest } => {
                 out.push(1);
-                put_bytes(&mut out, rest);
+                put_bytes(out, rest);
             }
             RowChange::Group { group, label, told: values, count, sums } => {
                 if group.is_empty() {
                     out.push(2);
                 } else {
                     out.push(5);
-                    put_bytes(&mut out, group);
+                    put_bytes(out, group);
                 }
-                put_bytes(&mut out, label.as_bytes());
+                put_bytes(out, label.as_bytes());
                 out.put_i64(*count);
-                put_count(&mut out, values.len());
+                put_count(out, values.len());
                 for value in values.iter() {
                     match value.shares_with {
                         Some(place) => out.extend([value.what as u8 | SHARES_MEMBERS, place]),
                         None => out.push(value.what as u8),
                     }
-                    put_bytes(&mut out, value.name.as_bytes());
+                    put_bytes(out, value.name.as_bytes());
                 }
-                put_count(&mut out, sums.len());
+                put_count(out, sums.len());
                 sums.iter().for_each(|sum| out.put_slice(&sum.to_bytes()));
             }
             RowChange::Merge { parts, has_sole_members } => {
                 out.push(if *has_sole_members { 4 } else { 3 });
-                put_count(&mut out, parts.len());
-                parts.iter().for_each(|part| put_bytes(&mut out, part.as_bytes()));
+                put_count(out, parts.len());
+                parts.iter().for_each(|part| put_bytes(out, part.as_bytes()));
             }
         }
-        out.into()
+    }
+
+    /// Reads the stored form of the first of several effects. `None` if it is invalid.
+    pub fn take(from: &mut Bytes) -> Option<Effect> {
+        take_effect(from)
     }
 
     /// Reads the stored form.
@@ -225,7 +236,7 @@ fn take_effect(from: &mut Bytes) -> Option<Effect> {
         kind @ (3 | 4) => {
             let mut parts = Vec::new();
             for _ in 0..take_count(from).filter(|&count| count <= SOURCES_MAX)? {
-                parts.push(take_text(from)?);
+                parts.push(take_text(from)?.into());
             }
             RowChange::Merge { parts, has_sole_members: kind == 4 }
         }
@@ -267,7 +278,7 @@ fn take_group_value(from: &mut Bytes) -> Option<GroupValue> {
         7 => FunctionKind::GroupLabel,
         _ => return None,
     };
-    Some(GroupValue { name: take_text(from)?, what, shares_with })
+    Some(GroupValue { name: take_text(from)?.into(), what, shares_with })
 }
 
 fn put_count(out: &mut Vec<u8>, count: usize) {
@@ -289,9 +300,9 @@ fn take_bytes(from: &mut Bytes) -> Option<Bytes> {
     Some(from.split_to(length))
 }
 
-fn take_text(from: &mut Bytes) -> Option<String> {
+fn take_text(from: &mut Bytes) -> Option<CompactString> {
     let name = take_bytes(from).filter(|name| name.len() <= PATH_BYTES_MAX)?;
-    String::from_utf8(name.to_vec()).ok()
+    CompactString::from_utf8(name).ok()
 }
 
 /// Folds a list of effects into a shorter one with the same result: of several effects on one row, only the last

@@ -8,6 +8,7 @@ use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, HashMap};
 use std::fmt;
 
+use compact_str::CompactString;
 use serde::de::{Deserializer, Error, SeqAccess, Visitor};
 use serde_json::value::RawValue;
 use smallvec::SmallVec;
@@ -31,6 +32,9 @@ pub struct Element<'a> {
     /// Its matches: the name of each join for the elements, and the text of its result.
     matches: Vec<(&'a str, &'a str)>,
 }
+
+/// The elements of a document. The only one of a source without `for_each` needs no allocation.
+pub type Elements<'a> = SmallVec<Element<'a>, 1>;
 
 /// The element for an expression that reads none.
 pub static WHOLE_DOCUMENT: Element<'static> = Element { index: 0, raw: "null", fields: None, matches: Vec::new() };
@@ -65,13 +69,13 @@ pub struct ComputedValues<'a> {
     /// Whether the field depends on the element. If not, the last of the `texts` applies to all elements.
     pub is_per_element: bool,
     /// The JSON texts, by the index of the element.
-    pub texts: SmallVec<String, 1>,
+    pub texts: SmallVec<CompactString, 1>,
 }
 
 impl ComputedValues<'_> {
     /// The JSON text for an element.
     pub fn text_for(&self, element: &Element<'_>) -> Option<&str> {
-        if self.is_per_element { self.texts.get(element.index) } else { self.texts.last() }.map(String::as_str)
+        if self.is_per_element { self.texts.get(element.index) } else { self.texts.last() }.map(CompactString::as_str)
     }
 }
 
@@ -153,16 +157,16 @@ impl<'a> DocumentFields<'a> {
     }
 
     /// The elements. A missing list has none. An error if the field is no list, or if the list is too long.
-    pub fn elements(&self) -> Result<Vec<Element<'a>>, String> {
+    pub fn elements(&self) -> Result<Elements<'a>, String> {
         self.elements_up_to(ELEMENTS_MAX)
     }
 
     /// Like [`Self::elements`], with another limit.
-    pub fn elements_up_to(&self, limit: usize) -> Result<Vec<Element<'a>>, String> {
-        let Some(path) = self.list else { return Ok(vec![Element::default()]) };
+    pub fn elements_up_to(&self, limit: usize) -> Result<Elements<'a>, String> {
+        let Some(path) = self.list else { return Ok(Elements::from([Element::default()])) };
         let list = self.document.raw(path);
         if list.is_none_or(|list| list == "null") {
-            return Ok(Vec::new());
+            return Ok(Elements::new());
         }
         let list = list.filter(|raw| raw.starts_with('['));
         let list = list.ok_or_else(|| format!("the field {path}, which for_each needs, is missing or not a list"))?;

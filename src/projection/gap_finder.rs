@@ -11,12 +11,12 @@ use trivet_base::types::Edition;
 
 use super::contribution::{Contribution, Findings};
 use super::document::{scalar_of, without_mark, without_piece};
-use super::elements::{DocumentFields, Element, PRODUCED_BYTES_MAX, read_counter};
+use super::elements::{DocumentFields, Element, Elements, PRODUCED_BYTES_MAX, read_counter};
 use super::expression::{Evaluator, Expression};
 use super::gaps::GapCause;
 use super::key;
 use super::source::Source;
-use super::source_expressions::{DocumentRun, SourceExpressions};
+use super::source_expressions::{DocumentRun, EvaluatedDocument, SourceExpressions};
 use super::time_zone::TimeZones;
 
 /// What one source needs to find the gaps of its documents.
@@ -91,11 +91,11 @@ impl GapFinder {
         elements.retain(|element| why_of(element).is_some());
 
         let run = DocumentRun { key: cause.key, fields: &fields, zones: &self.zones };
-        let document = self.partition_expressions.compute_for(run, elements);
-        fields.computed = &document.computed;
+        let EvaluatedDocument { computed, elements } = self.partition_expressions.compute_for(run, elements);
+        fields.computed = &computed;
 
         let mut reasons = BTreeMap::new();
-        for element in &document.elements {
+        for element in &elements {
             if let Some((tag, why)) = self.tag_of(&fields, element).zip(why_of(element)) {
                 reasons.entry(tag).or_insert(why);
             }
@@ -111,12 +111,12 @@ impl GapFinder {
     }
 
     /// The elements that `where` may keep. A document that a join has marked as bad can lack matches.
-    fn possible_elements<'a>(&self, key: &[u8], fields: &DocumentFields<'a>, is_marked: bool) -> Vec<Element<'a>> {
+    fn possible_elements<'a>(&self, key: &[u8], fields: &DocumentFields<'a>, is_marked: bool) -> Elements<'a> {
         let listed = fields.elements_up_to(usize::MAX).ok();
         let listed = listed.filter(|elements| !(elements.is_empty() && is_marked && self.joins_list));
         let are_elements_certain = listed.is_some() && !is_marked;
         // Without its list, a document still has the partition that its own fields give.
-        let mut elements = listed.unwrap_or_else(|| vec![Element::unknown()]);
+        let mut elements = listed.unwrap_or_else(|| [Element::unknown()].into());
 
         for Condition { test, reads_element, reads_match } in &self.conditions {
             if (*reads_match && is_marked) || (*reads_element && !are_elements_certain) {

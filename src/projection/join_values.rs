@@ -54,7 +54,7 @@ impl JoinValueReader {
         }
 
         let run = DocumentRun { key, fields: &fields, zones: &self.zones };
-        let EvaluatedDocument { elements, computed } = self.computed.evaluate(run)?;
+        let EvaluatedDocument { computed, elements } = self.computed.evaluate(run)?;
         fields.computed = &computed;
 
         let all = elements.iter().map(|element| self.texts_of(key, &fields, element)).collect();

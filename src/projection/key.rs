@@ -26,6 +26,7 @@
 use std::borrow::Cow;
 
 use bytes::Bytes;
+use compact_str::CompactString;
 use smallvec::SmallVec;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::transient;
@@ -92,7 +93,7 @@ pub fn tag_of_values(values: &[&str]) -> String {
         _ => {}
     }
 
-    let mut joined = String::with_capacity(values.iter().map(|value| value.len() + 1).sum());
+    let mut joined = CompactString::default();
     for (place, value) in values.iter().enumerate() {
         joined.extend((place > 0).then_some(','));
         for sign in value.chars() {

@@ -60,5 +60,5 @@ pub(crate) fn is_tag(tag: &[u8]) -> bool {
 pub(crate) fn group_change(count: i64, sums: Vec<Decimal>) -> RowChange {
     let value = |name: &str| GroupValue { name: name.to_owned(), what: FunctionKind::Sum, shares_with: None };
     let values = vec![value("documents"), value("values")];
-    RowChange::Group { group: Bytes::new(), label: String::new(), told: values.into(), count, sums }
+    RowChange::Group { group: Bytes::new(), label: "".into(), told: values.into(), count, sums }
 }

@@ -1,10 +1,11 @@
 //! Compiled definitions, which turn a change of one source row into effects on rows of the view.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use compact_str::CompactString;
+use smallvec::SmallVec;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{CHANGED_FIELD, Edition, Level, Result, Timestamp};
 
@@ -31,7 +32,7 @@ pub struct Projector {
     values: Arc<[GroupValue]>,
     parts: Vec<String>,
     /// The name of the field that holds the tag, or its first value, in the rows of groups.
-    label: String,
+    label: CompactString,
     /// The tag of the group that counts its omissions, unless another step counts them.
     omissions_tag: Option<Bytes>,
     /// The number of its step.
@@ -119,7 +120,7 @@ impl Projector {
             GroupValue { name: name.to_owned(), what, shares_with: None }
         });
         let mut labels = definition.labels().into_iter().filter(|_| tag_prefix.is_empty());
-        let label = labels.next().unwrap_or_default().to_owned();
+        let label = labels.next().unwrap_or_default().into();
         // The labels come last, because the keys of members contain the position of their aggregate.
         let labels =
             labels.map(|label| GroupValue { name: label.to_owned(), what: FunctionKind::Label, shares_with: None });
@@ -185,7 +186,7 @@ impl Projector {
             tag_prefix,
             values: Arc::default(),
             parts: Vec::new(),
-            label: String::new(),
+            label: CompactString::default(),
             omissions_tag: None,
             step: 0,
             records_gaps: false,
@@ -255,18 +256,12 @@ impl Projector {
 
         // Delete the rows that only the old document has, and write those that are new or differ.
         let effects = &mut projected.effects;
-        let mut old_rows = BTreeMap::new();
-        if !old_parts.is_empty() {
-            let new_rows: BTreeMap<_, _> = rows_of(&new_parts).collect();
-            for (row @ (tag, rest), value) in rows_of(&old_parts) {
-                if new_rows.contains_key(&row) {
-                    old_rows.insert(row, value);
-                } else {
-                    effects.push(Effect { tag: tag.clone(), change: RowChange::Delete { rest: rest.clone() } });
-                }
-            }
+        let old_rows = SortedRows::of(&old_parts);
+        let new_rows = SortedRows::of(if old_parts.is_empty() { &[] } else { &new_parts });
+        for ((tag, rest), _) in rows_of(&old_parts).filter(|(row, _)| new_rows.get(*row).is_none()) {
+            effects.push(Effect { tag: tag.clone(), change: RowChange::Delete { rest: rest.clone() } });
         }
-        for ((tag, rest), value) in rows_of(&new_parts).filter(|(row, value)| old_rows.get(row) != Some(value)) {
+        for ((tag, rest), value) in rows_of(&new_parts).filter(|(row, value)| old_rows.get(*row) != Some(value)) {
             let change = RowChange::Put { rest: rest.clone(), value: value.clone() };
             effects.push(Effect { tag: tag.clone(), change });
         }
@@ -457,9 +452,29 @@ impl Projector {
     }
 }
 
-/// The rows of some contributions: the tag with the rest of the key, and the value.
-fn rows_of(parts: &[Contribution]) -> impl Iterator<Item = ((&Bytes, &Bytes), &Bytes)> {
+/// The tag of a row, and the rest of its key.
+type RowKey<'a> = (&'a Bytes, &'a Bytes);
+
+/// The rows of some contributions, with their values.
+fn rows_of(parts: &[Contribution]) -> impl Iterator<Item = (RowKey<'_>, &Bytes)> {
     parts.iter().flat_map(|part| part.rows.iter().map(move |(rest, value)| ((&part.tag, rest), value)))
+}
+
+/// The same in the order of their keys. Most documents have too few rows to need an allocation.
+struct SortedRows<'a>(SmallVec<(RowKey<'a>, &'a Bytes), 4>);
+
+impl<'a> SortedRows<'a> {
+    fn of(parts: &'a [Contribution]) -> SortedRows<'a> {
+        let mut rows = SmallVec::from_iter(rows_of(parts));
+        rows.sort_by_key(|(key, _)| *key);
+        SortedRows(rows)
+    }
+
+    /// The value of the last row with this key.
+    fn get(&self, key: RowKey<'_>) -> Option<&'a Bytes> {
+        let (found, value) = self.0[..self.0.partition_point(|(known, _)| *known <= key)].last()?;
+        (*found == key).then_some(value)
+    }
 }
 
 /// Whether a contribution has no equal among `others`, which are in the order of their tags and groups.

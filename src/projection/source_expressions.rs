@@ -3,13 +3,14 @@
 
 use std::collections::BTreeSet;
 
+use compact_str::CompactString;
 use smallvec::SmallVec;
 use trivet_base::types::{self, Edition, Error};
 
 use super::aggregates::Measure;
 use super::definition::{AGGREGATES_MAX, Definition, Kind};
 use super::document::Document;
-use super::elements::{ComputedValues, DocumentFields, Element, WHOLE_DOCUMENT, path_inside};
+use super::elements::{ComputedValues, DocumentFields, Element, Elements, WHOLE_DOCUMENT, path_inside};
 use super::expression::{
     Evaluator, Expression, ExpressionNames, ExpressionPlace, ExpressionUsage, Failure, Outcome, calculation_with_names,
     compile, is_calculation, split_arguments,
@@ -42,7 +43,7 @@ struct NamedExpression {
 /// The elements of a document that pass `where`, and their computed fields.
 #[derive(Default)]
 pub struct EvaluatedDocument<'a> {
-    pub elements: Vec<Element<'a>>,
+    pub elements: Elements<'a>,
     pub computed: Vec<ComputedValues<'a>>,
 }
 
@@ -232,7 +233,7 @@ impl SourceExpressions {
     }
 
     /// Computes the fields of these elements. It keeps no element if that exceeds a limit.
-    pub fn compute_for<'a>(&'a self, run: DocumentRun<'_, 'a>, elements: Vec<Element<'a>>) -> EvaluatedDocument<'a> {
+    pub fn compute_for<'a>(&'a self, run: DocumentRun<'_, 'a>, elements: Elements<'a>) -> EvaluatedDocument<'a> {
         let mut document = EvaluatedDocument { elements, computed: Vec::new() };
         run.compute(&self.computed, &mut document).map(|()| document).unwrap_or_default()
     }
@@ -248,7 +249,7 @@ impl SourceExpressions {
             Some(condition) => {
                 // A document that `where` excludes as a whole needs no valid list.
                 let is_whole = !condition.is_per_element && run.fields.has_list();
-                document.elements = if is_whole { vec![Element::default()] } else { run.fields.elements()? };
+                document.elements = if is_whole { [Element::default()].into() } else { run.fields.elements()? };
                 run.compute(first, &mut document)?;
                 run.select(condition, &mut document)?;
                 if is_whole && !document.elements.is_empty() {
@@ -281,7 +282,7 @@ impl<'a> DocumentRun<'_, 'a> {
                 self.fields.turn_to(is_per_element.then_some(element));
                 self.note(expression, failure)?;
                 self.fields.produce(result.len())?;
-                texts.resize(element.index, String::new());
+                texts.resize(element.index, CompactString::default());
                 texts.push(result);
             }
             document.computed.push(ComputedValues { name, is_per_element: *is_per_element, texts });
@@ -293,7 +294,7 @@ impl<'a> DocumentRun<'_, 'a> {
     fn select(&self, named: &NamedExpression, document: &mut EvaluatedDocument<'a>) -> Result<(), String> {
         let condition = &named.expression;
         let mut evaluator = Evaluator::new(condition, self.key, self.fields.document(), &document.computed, self.zones);
-        let mut rejected = Vec::new();
+        let mut rejected = SmallVec::<usize, 1>::new();
         let mut is_undecided = false;
         for element in &document.elements {
             let Outcome { result, failure } = evaluator.test(element);

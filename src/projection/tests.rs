@@ -514,7 +514,7 @@ fn changes_to_the_same_view_row_are_combined() {
         tag: Bytes::from_static(b"7"),
         change: RowChange::Group {
             group: Bytes::new(),
-            label: label.to_owned(),
+            label: label.into(),
             told: [].into(),
             count,
             sums: Vec::new(),

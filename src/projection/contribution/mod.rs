@@ -14,7 +14,7 @@ use super::aggregates::Measure;
 use super::decimal::Decimal;
 use super::definition::{BadDocuments, Definition, Kind};
 use super::document::{Document, Scalar, scalar_of, without_mark, without_piece};
-use super::elements::{DocumentFields, Element, counter_document, counter_of};
+use super::elements::{DocumentFields, Element, Elements, counter_document, counter_of};
 use super::gap_finder::GapFinder;
 use super::group_keys::visible_rest;
 use super::key::{self, VIEW_KEY_BYTES_MAX};
@@ -46,7 +46,7 @@ pub struct Contribution {
     /// The encoded values of `group_by`, if the tag has several groups. Otherwise empty.
     pub(crate) group: Bytes,
     /// The rows that depend on this document alone. Each consists of the part of its key after the tag, and its value.
-    pub(crate) rows: Vec<(Bytes, Bytes)>,
+    pub(crate) rows: SmallVec<(Bytes, Bytes), 1>,
     /// How many documents or elements it adds to the count of a group.
     pub(crate) count: i64,
     pub(crate) sums: Vec<Decimal>,
@@ -105,8 +105,8 @@ struct TagValue {
     path: String,
 }
 
-/// The elements of a document, by their tag and their group under that tag.
-type ElementsByGroup<'a> = BTreeMap<(String, String), Vec<Element<'a>>>;
+/// The elements of a document, in the order of their tags and their groups under these.
+type ElementsByGroup<'a> = SmallVec<((String, String), Elements<'a>), 1>;
 
 /// The row whose contributions are being computed.
 struct SourceRow<'a> {
@@ -232,7 +232,7 @@ impl Contributor {
 
         let mut input = SourceRow { key, value, piece, fields };
         let run = DocumentRun { key, fields: &input.fields, zones: &self.zones };
-        let EvaluatedDocument { elements, computed } = self.expressions.evaluate(run)?;
+        let EvaluatedDocument { computed, elements } = self.expressions.evaluate(run)?;
         if elements.is_empty() {
             return Ok(Vec::new());
         }
@@ -243,7 +243,7 @@ impl Contributor {
         for ((tag, group), elements) in by_group {
             let count = if self.declared.distinct { 1 } else { elements.len() as i64 };
             let mut part =
-                Contribution { tag: tag.into(), group: group.into(), rows: Vec::new(), count, sums: Vec::new() };
+                Contribution { tag: tag.into(), group: group.into(), rows: SmallVec::new(), count, sums: Vec::new() };
             // The key of a group's hidden row of totals must not be too long either.
             check_key(&part.tag, &key::in_group(&part.group, key::TOTALS))?;
             input.fields.turn_to(elements.first());
@@ -260,11 +260,7 @@ impl Contributor {
         findings.flaw.take_if(|_| self.is_strict).map_or(Ok(all), Err)
     }
 
-    fn elements_by_group<'a>(
-        &'a self,
-        input: &SourceRow<'a>,
-        elements: Vec<Element<'a>>,
-    ) -> Result<ElementsByGroup<'a>> {
+    fn elements_by_group<'a>(&'a self, input: &SourceRow<'a>, elements: Elements<'a>) -> Result<ElementsByGroup<'a>> {
         let mut by_group = ElementsByGroup::new();
         for element in elements {
             input.fields.turn_to(Some(&element));
@@ -295,8 +291,18 @@ impl Contributor {
             input.fields.produce(tag.len())?;
 
             let place = if self.sorted_groups.is_some() { self.tag_and_group(&values)? } else { (tag, String::new()) };
-            by_group.entry(place).or_default().push(element);
+            by_group.push((place, [element].into()));
         }
+
+        // The sort is stable, so the elements of a group keep their order.
+        by_group.sort_by(|(one, _), (other, _)| one.cmp(other));
+        by_group.dedup_by(|(place, elements), (first_place, all)| {
+            let is_same = place == first_place;
+            if is_same {
+                all.append(elements);
+            }
+            is_same
+        });
 
         // An element without a partition is left out. Its document is bad if no other element has one.
         by_group.is_empty().then(|| input.fields.flaw()).flatten().map_or(Ok(by_group), Err)
@@ -384,7 +390,7 @@ impl TagValue {
 impl Contribution {
     /// A contribution to a tag that has at most one group.
     pub(crate) fn new(tag: Bytes, rows: Vec<(Bytes, Bytes)>, count: i64, sums: Vec<Decimal>) -> Contribution {
-        Contribution { tag, group: Bytes::new(), rows, count, sums }
+        Contribution { tag, group: Bytes::new(), rows: rows.into(), count, sums }
     }
 
     fn add_row(&mut self, input: &SourceRow<'_>, rest: Vec<u8>, value: Bytes) -> Result<()> {

@@ -7,6 +7,8 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
+use compact_str::CompactString;
+
 use super::failure::{Failure, StepCount};
 use super::functions::{CallContext, call};
 use super::operators::{calculate, equals, sure_order};
@@ -77,13 +79,13 @@ impl<'a> Evaluator<'a> {
     }
 
     /// Evaluates the expression to a JSON text.
-    pub fn json(&mut self, element: &'a Element<'a>) -> Outcome<String> {
+    pub fn json(&mut self, element: &'a Element<'a>) -> Outcome<CompactString> {
         self.begin(element);
         let json = self.value(&self.expression.root).to_json(COMPUTED_BYTES_MAX);
         if json.is_none() {
             self.fail(Failure::NoJson);
         }
-        self.outcome(json.unwrap_or_else(|| "null".to_owned()))
+        self.outcome(json.unwrap_or_else(|| "null".into()))
     }
 
     fn begin(&mut self, element: &'a Element<'a>) {

@@ -8,6 +8,7 @@ use std::ops::Deref;
 use std::rc::Rc;
 
 use chrono::{DateTime, TimeDelta, Timelike, Utc};
+use compact_str::CompactString;
 use serde_json::value::RawValue;
 use trivet_base::document::Number;
 
@@ -17,8 +18,6 @@ use crate::exact_number::ExactNumber;
 
 /// Maximum depth of a value that an expression reads or returns. Each level parses its text again.
 const VALUE_DEPTH_MAX: usize = 32;
-/// Memory reserved at once for the JSON of a value, in bytes. It holds a time in milliseconds.
-const JSON_BYTES_USUAL: usize = 16;
 
 /// A value. A clone shares its texts and elements.
 #[derive(Clone, Debug, Default)]
@@ -159,13 +158,13 @@ impl<'a> Value<'a> {
     }
 
     /// The JSON text. `None` if JSON has no such value, or if the text would exceed `bytes_max`.
-    pub fn to_json(&self, bytes_max: usize) -> Option<String> {
-        let mut json = String::with_capacity(JSON_BYTES_USUAL);
+    pub fn to_json(&self, bytes_max: usize) -> Option<CompactString> {
+        let mut json = CompactString::default();
         self.write_json(&mut json, bytes_max, 0)?;
         (json.len() <= bytes_max).then_some(json)
     }
 
-    fn write_json(&self, json: &mut String, bytes_max: usize, depth: usize) -> Option<()> {
+    fn write_json(&self, json: &mut CompactString, bytes_max: usize, depth: usize) -> Option<()> {
         if json.len() > bytes_max || depth > VALUE_DEPTH_MAX {
             return None;
         }

@@ -93,7 +93,7 @@ pub(super) struct CachedRows<'a> {
 
 impl CachedRows<'_> {
     /// Returns the groups to the cache, with the rows that the update writes.
-    pub fn commit(self, changed: &[(Bytes, Option<Bytes>)]) {
+    pub fn commit(self, changed: &BTreeMap<Bytes, Option<Bytes>>) {
         let mut taken = self.taken.into_inner();
         for (key, value) in changed {
             let Some(prefix) = hidden_prefix(key) else { continue };

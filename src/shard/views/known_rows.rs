@@ -99,7 +99,10 @@ impl CachedGroup {
     /// Notes that a hidden row of the group is set or deleted.
     pub fn write(&mut self, key: &[u8], value: Option<&[u8]>) {
         if let Some((_, totals)) = self.totals.as_mut().filter(|(known, _)| **known == *key) {
-            *totals = value.map(Copied::from);
+            match (totals.as_deref_mut(), value) {
+                (Some(known), Some(value)) if known.len() == value.len() => known.copy_from_slice(value),
+                _ => *totals = value.map(Copied::from),
+            }
         }
 
         for edge in self.edges.iter_mut().filter(|edge| key.starts_with(&edge.prefix)) {
