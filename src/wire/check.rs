@@ -5,6 +5,7 @@
 //! changes that exceeds its limit is reduced to the limit. The client notices no difference, because any page may end
 //! early.
 
+use std::borrow::Cow;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -27,6 +28,28 @@ const WAIT_MAX: Duration = Duration::from_secs(60);
 /// of 0 becomes the maximum.
 pub fn check(request: &mut Request, limits: &Limits) -> Result<()> {
     match request {
+        Request::Scan(scan) => scan.rows_max = clamp_rows(scan.rows_max, limits),
+        Request::Changes(changes) => {
+            changes.changes_max = clamp_rows(changes.changes_max, limits);
+            changes.wait = changes.wait.min(WAIT_MAX);
+        }
+        Request::History { rows_max, .. } => *rows_max = clamp_rows(*rows_max, limits),
+        _ => {}
+    }
+    check_sizes(request, limits)
+}
+
+/// Like [`check`], for a borrowed request. It copies only one that asks for a page.
+pub fn checked<'a>(request: &'a Request, limits: &Limits) -> Result<Cow<'a, Request>> {
+    if !matches!(request, Request::Scan(_) | Request::Changes(_) | Request::History { .. }) {
+        return check_sizes(request, limits).map(|()| Cow::Borrowed(request));
+    }
+    let mut paged = request.clone();
+    check(&mut paged, limits).map(|()| Cow::Owned(paged))
+}
+
+fn check_sizes(request: &Request, limits: &Limits) -> Result<()> {
+    match request {
         Request::Read(read) => {
             let total = read.keys.iter().map(Bytes::len).sum();
             check_batch(read.keys.len(), limits.batch_get_keys_max, "keys", total, limits)?;
@@ -37,7 +60,6 @@ pub fn check(request: &mut Request, limits: &Limits) -> Result<()> {
         Request::Claim(_) => Ok(()),
         Request::Feed(feed) => super::feed::check_feed(feed, limits),
         Request::Scan(scan) => {
-            scan.rows_max = clamp_rows(scan.rows_max, limits);
             if let Some(cursor) = &scan.cursor {
                 let bytes_max = limits.key_bytes_max * CURSOR_BYTES_MAX_PER_KEY_BYTE + CURSOR_BYTES_MAX_FIXED;
                 check_cursor(cursor, bytes_max)?;
@@ -45,8 +67,6 @@ pub fn check(request: &mut Request, limits: &Limits) -> Result<()> {
             check_bounds(&scan.bounds, limits)
         }
         Request::Changes(changes) => {
-            changes.changes_max = clamp_rows(changes.changes_max, limits);
-            changes.wait = changes.wait.min(WAIT_MAX);
             if let Some(cursor) = &changes.cursor {
                 check_cursor(cursor, CHANGES_CURSOR_BYTES_MAX)?;
             }
@@ -55,10 +75,7 @@ pub fn check(request: &mut Request, limits: &Limits) -> Result<()> {
             }
             check_bounds(&changes.bounds, limits)
         }
-        Request::History { key, rows_max, .. } => {
-            *rows_max = clamp_rows(*rows_max, limits);
-            check_key(key, limits)
-        }
+        Request::History { key, .. } => check_key(key, limits),
     }
 }
 

@@ -38,7 +38,7 @@ mod writes;
 
 pub use answers::{decode_header, encode_header};
 pub use channel::Channel;
-pub use check::check;
+pub use check::{check, checked};
 pub use errors::{error_of_failure, error_of_status, explain, to_failure, to_status};
 /// Metadata of a unary call: its class, `critical`, `normal` or `bulk`.
 pub const CLASS_HEADER: &str = "trivet-class";

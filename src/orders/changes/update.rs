@@ -140,7 +140,7 @@ fn status_after(request: &Update, order: &Order, steps: &Steps) -> Result<Status
 /// The order at a place that lies within `status`.
 fn entered(request: &Update, order: &Order, steps: &Steps, place: &str, status: Status, at_ms: u64) -> Result<Order> {
     let mut next =
-        if status == order.status { order.clone() } else { stepped(order, &as_move(request, status), at_ms)? };
+        if status == order.status { order.clone() } else { stepped(order, as_move(request, status), at_ms)? };
 
     // Each refund begins without a step. After its rejection, the order has the step that it had before.
     next.set_step(Status::Refunding, None)?;
@@ -159,7 +159,7 @@ fn entered(request: &Update, order: &Order, steps: &Steps, place: &str, status: 
 }
 
 /// The order after one more step, which the rules of the shop have allowed.
-fn stepped(order: &Order, request: &Move, now_ms: u64) -> Result<Order> {
+fn stepped(order: &Order, request: Move, now_ms: u64) -> Result<Order> {
     let refunds = order.trace.iter().filter(|step| step.to == Status::Refunding).count();
     if request.to == Status::Refunding && refunds >= REFUNDS_MAX {
         let text = format!("{REFUNDS_MAX} refunds of this order were requested and rejected: no more are allowed");
@@ -173,9 +173,9 @@ fn stepped(order: &Order, request: &Move, now_ms: u64) -> Result<Order> {
         from: Some(order.status),
         to: request.to,
         at_ms,
-        who: request.who.clone(),
-        note: request.note.clone(),
-        request_id: request.request_id.clone(),
+        who: request.who,
+        note: request.note,
+        request_id: request.request_id,
     });
     next.status = request.to;
     next.updated_ms = at_ms;

@@ -6,13 +6,14 @@
 use std::borrow::Cow;
 use std::fmt;
 
-use bytes::Bytes;
+use bytes::{BufMut, Bytes};
 use serde::de::{MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
-use serde_json::value::{RawValue, to_raw_value};
+use serde_json::value::RawValue;
+use trivet_base::transient;
 use trivet_base::types::{Action, Error, Reason, Result};
 use trivet_wire::orders::tables::ORDERS;
-use trivet_wire::orders::{Order, Step};
+use trivet_wire::orders::{Amount, Order, Status, Step};
 
 /// The memory that is reserved for a new row. It holds an order with a few items.
 const ROW_BYTES_USUAL: usize = 512;
@@ -20,22 +21,45 @@ const ROW_BYTES_USUAL: usize = 512;
 const FIELDS_USUAL: usize = 16;
 
 /// The fields of a JSON object in their order, with their values as text. So numbers keep all their digits.
-struct RawFields<'a>(Vec<(FieldName<'a>, Cow<'a, RawValue>)>);
+struct RawFields<'a>(Vec<(FieldName<'a>, FieldValue<'a>)>);
+
+/// The value of a field: its stored text, or what a change puts in its place.
+#[derive(Serialize)]
+#[serde(untagged)]
+enum FieldValue<'a> {
+    Raw(&'a RawValue),
+    Text(&'a str),
+    Time(u64),
+    Status(Status),
+    Amount(Amount),
+    Trace(&'a [TraceStep<'a>]),
+}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+enum TraceStep<'a> {
+    Raw(&'a RawValue),
+    Added(StoredStep<'a>),
+}
 
 /// The name of a field. It is copied only if it contains an escape sequence.
 #[derive(Serialize, Deserialize)]
 #[serde(transparent)]
 struct FieldName<'a>(#[serde(borrow)] Cow<'a, str>);
 
-impl RawFields<'_> {
-    fn get(&self, name: &str) -> Option<&RawValue> {
-        self.0.iter().find(|(field, _)| field.0 == name).map(|(_, value)| &**value)
+impl<'a> RawFields<'a> {
+    /// The stored text of a field.
+    fn get(&self, name: &str) -> Option<&'a RawValue> {
+        match self.0.iter().find(|(field, _)| field.0 == name)? {
+            (_, FieldValue::Raw(value)) => Some(value),
+            _ => None,
+        }
     }
 
-    fn set(&mut self, name: &'static str, value: Box<RawValue>) {
+    fn set(&mut self, name: &'static str, value: FieldValue<'a>) {
         match self.0.iter_mut().find(|(field, _)| field.0 == name) {
-            Some((_, old)) => *old = Cow::Owned(value),
-            None => self.0.push((FieldName(Cow::Borrowed(name)), Cow::Owned(value))),
+            Some((_, old)) => *old = value,
+            None => self.0.push((FieldName(Cow::Borrowed(name)), value)),
         }
     }
 }
@@ -61,7 +85,7 @@ impl<'de> Visitor<'de> for RawFields<'de> {
 
     fn visit_map<A: MapAccess<'de>>(mut self, mut entries: A) -> Result<RawFields<'de>, A::Error> {
         while let Some((name, value)) = entries.next_entry::<FieldName<'de>, &'de RawValue>()? {
-            self.0.push((name, Cow::Borrowed(value)));
+            self.0.push((name, FieldValue::Raw(value)));
         }
         Ok(self)
     }
@@ -85,34 +109,30 @@ pub(crate) fn request_owners(stored: &[u8]) -> Result<Vec<Option<String>>> {
 
 /// The stored document of the order `before`, changed into that of `after`. All else stays as it is written.
 pub(crate) fn rewritten(stored: &[u8], before: &Order, after: &Order, request_owner: Option<&str>) -> Result<Bytes> {
-    fn raw(value: &impl Serialize) -> Result<Box<RawValue>> {
-        to_raw_value(value).map_err(|_| Error::internal("a step cannot be encoded as JSON"))
-    }
-
+    let trace: Vec<TraceStep<'_>>;
     let mut fields: RawFields = decode(ORDERS, stored)?;
 
     if let Some(step) = after.trace.get(before.trace.len()) {
-        let added = raw(&StoredStep { step, request_owner })?;
-        let mut steps: Vec<&RawValue> = decode(ORDERS, fields.get("trace").map_or("[]", RawValue::get).as_bytes())?;
-        steps.push(&added);
-        let trace = raw(&steps)?;
+        let steps: Vec<&RawValue> = decode(ORDERS, fields.get("trace").map_or("[]", RawValue::get).as_bytes())?;
+        let added = TraceStep::Added(StoredStep { step, request_owner });
+        trace = steps.into_iter().map(TraceStep::Raw).chain([added]).collect();
 
-        fields.set("status", raw(&step.to)?);
-        fields.set("updated_ms", raw(&step.at_ms)?);
-        fields.set("trace", trace);
+        fields.set("status", FieldValue::Status(step.to));
+        fields.set("updated_ms", FieldValue::Time(step.at_ms));
+        fields.set("trace", FieldValue::Trace(&trace));
     }
     if after.user_id != before.user_id {
-        fields.set("user_id", raw(&after.user_id)?);
+        fields.set("user_id", FieldValue::Text(&after.user_id));
     }
     if after.amount != before.amount {
-        fields.set("amount", raw(&after.amount)?);
+        fields.set("amount", FieldValue::Amount(after.amount));
     }
 
     let is_changed = |name: &str| before.fields.get(name) != after.fields.get(name);
     fields.0.retain(|(name, _)| !is_changed(&name.0));
     for (name, value) in after.fields.iter().filter(|(name, _)| is_changed(name)) {
         let value: &RawValue = decode(ORDERS, value.as_bytes())?;
-        fields.0.push((FieldName(Cow::Borrowed(name)), Cow::Borrowed(value)));
+        fields.0.push((FieldName(Cow::Borrowed(name)), FieldValue::Raw(value)));
     }
     encode(&fields)
 }
@@ -120,8 +140,19 @@ pub(crate) fn rewritten(stored: &[u8], before: &Order, after: &Order, request_ow
 /// Encodes a row as JSON.
 pub fn encode(row: &impl Serialize) -> Result<Bytes> {
     let mut text: Vec<u8> = Vec::with_capacity(ROW_BYTES_USUAL);
-    serde_json::to_writer(&mut text, row).map_err(|_| Error::internal("a document cannot be encoded as JSON"))?;
+    serde_json::to_writer(&mut text, row).map_err(|_| not_encoded())?;
     Ok(text.into())
+}
+
+/// Like [`encode`], as a [`transient`] string for a row of about a hundred bytes.
+pub fn encode_short(row: &impl Serialize) -> Result<Bytes> {
+    let mut written = Ok(());
+    let text = transient::build(transient::SHARED_BYTES_MAX, |out| written = serde_json::to_writer(out.writer(), row));
+    written.map(|()| text).map_err(|_| not_encoded())
+}
+
+fn not_encoded() -> Error {
+    Error::internal("a document cannot be encoded as JSON")
 }
 
 /// The error of a list or an export that would have to leave out the row with this key.

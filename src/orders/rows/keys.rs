@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use trivet_base::keyspace::{ending_in_slot, slot};
+use trivet_base::transient;
 use trivet_base::types::percent_encoded;
 use trivet_wire::orders::ids;
 
@@ -29,9 +30,9 @@ pub const PREVIOUS_EXPIRY: &str = "{/shop}/expiry";
 /// The keys of the settings that earlier releases keep in `orders`.
 pub const PREVIOUS_SETTINGS: [&str; 3] = [PREVIOUS_STEPS, PREVIOUS_WHOLE_STEPS, PREVIOUS_EXPIRY];
 
-/// The key of an order's row.
+/// The key of an order's row, as a [`transient`] string.
 pub fn order(order_id: &str) -> Bytes {
-    Bytes::copy_from_slice(order_id.as_bytes())
+    transient::copy(order_id.as_bytes())
 }
 
 /// The key of the row that claims a request id, which can belong to one caller.

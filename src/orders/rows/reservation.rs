@@ -144,7 +144,8 @@ impl Submitted<'_> {
 
 /// The business key that an order gets in an erasure. It lies in the same slot, so a submission tests both in one shard.
 pub fn erased_key(business_key: &str) -> String {
-    let mut erased = [ERASED_PREFIX, &digest_of(&[business_key])].concat();
+    let mut erased = String::with_capacity(ERASED_KEY_BYTES);
+    erased.extend([ERASED_PREFIX, &digest_of(&[business_key])]);
     erased.extend(ending_in_slot(&keys::reservation(&erased), slot(&keys::reservation(business_key))));
     erased
 }
@@ -170,7 +171,7 @@ impl Shop {
     /// The row that reserves the business key of an order, in the format that all nodes can read.
     pub(crate) fn reservation_row(&self, submitted: Submitted<'_>, order: &Order) -> Result<Bytes> {
         match self.tables().is_marked {
-            true => document::encode(&submitted.reservation(&order.order_id)),
+            true => document::encode_short(&submitted.reservation(&order.order_id)),
             false => previous::reservation_row(submitted, order),
         }
     }
@@ -194,7 +195,7 @@ impl Shop {
         }
 
         let value = if self.tables().is_marked {
-            document::encode(&claim_of(submission))
+            document::encode_short(&claim_of(submission))
         } else {
             document::encode(submission)
         };

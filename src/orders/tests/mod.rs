@@ -171,8 +171,7 @@ impl Store {
 
     /// A page of a user's orders, as a client reads it.
     async fn list(&self, params: &ListParams) -> Result<Answer<Listed>> {
-        let mut encoded = Vec::new();
-        encode_page(self.orders.list(params).await?, &mut encoded);
+        let encoded = encode_page(self.orders.list(params).await?);
         v1::ListUserOrdersResponse::decode(&encoded[..]).expect("a message").try_into()
     }
 

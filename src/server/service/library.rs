@@ -216,7 +216,7 @@ impl AdmittedCall {
 
     /// The queue of the job that the call is about.
     pub async fn job(&self, queue: &str, key: &str) -> Result<Queue> {
-        self.subject.note_place(table_of_queue(queue), Some(key.to_owned()));
+        self.subject.note_place(&table_of_queue(queue), Some(key));
         self.queue(queue).await
     }
 
@@ -224,7 +224,7 @@ impl AdmittedCall {
     pub async fn queue(&self, name: &str) -> Result<Queue> {
         let table = table_of_queue(name);
         self.check_creation(&table).await?;
-        self.subject.note_place(table, None);
+        self.subject.note_place(&table, None);
 
         let Importance { class, user, .. } = &self.importance;
         let queue = self.library.queue(name)?.called_by(*class, user.as_deref());

@@ -40,11 +40,10 @@ impl ThisNode {
     /// A read uses the allowance of the call that it serves.
     async fn serve(&self, own: OwnCall<'_>) -> Result<Response> {
         let edge = &self.0;
-        let mut request = own.request.clone();
         let call = RowCall {
-            method: Method::of(&request),
+            method: Method::of(own.request),
             arrived: edge.clock().now(),
-            table: own.table.to_owned(),
+            table: own.table.into(),
             user: own.user.map(str::to_owned),
             address: own.address,
             service: own.service,
@@ -56,7 +55,8 @@ impl ThisNode {
         };
 
         let result = async {
-            trivet_wire::check(&mut request, edge.limits()).inspect_err(|error| edge.meters().failed(error))?;
+            let request =
+                trivet_wire::checked(own.request, edge.limits()).inspect_err(|error| edge.meters().failed(error))?;
             let steered = call.clear(edge, &request).await?;
             call.execute(edge, request, steered, own.trace).await
         };

@@ -6,12 +6,14 @@
 //! The future of every call contains those of this file, so they must stay small. Rare branches are boxed, and the
 //! frequent steps are no `async fn`, whose future would keep a second copy of its arguments.
 
+use std::borrow::Borrow;
 use std::future::ready;
 use std::net::IpAddr;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use compact_str::CompactString;
 use futures::FutureExt;
 use trivet_base::access::{Keys, Need, Right};
 use trivet_base::runtime::{self, Instant, Wait, waiting};
@@ -35,7 +37,7 @@ pub struct RowCall {
     pub method: Method,
     /// When the call arrived. Its measurement begins there.
     pub arrived: Instant,
-    pub table: String,
+    pub table: CompactString,
     /// The end user, if the caller names one.
     pub user: Option<String>,
     /// The address of the caller. `None` in a simulation.
@@ -73,17 +75,18 @@ impl RowCall {
     pub fn execute(
         &self,
         edge: &Edge,
-        request: Request,
+        request: impl Borrow<Request>,
         steered: Steered,
         trace: impl Into<TraceContext>,
     ) -> impl Future<Output = Result<Response>> {
-        let subject = self.subject(&request);
+        let subject = self.subject(request.borrow());
         async move {
+            let request = request.borrow();
             let result = if steered.wait.is_zero() && self.options.older.is_none() {
-                let work = pin!(self.send(edge, &request, self.context_of(&steered)));
+                let work = pin!(self.send(edge, request, self.context_of(&steered)));
                 self.measure(edge, &subject, trace, work).await
             } else {
-                let work = Box::pin(self.send_late_or_older(edge, &request, &steered));
+                let work = Box::pin(self.send_late_or_older(edge, request, &steered));
                 self.measure(edge, &subject, trace, work).await
             };
 

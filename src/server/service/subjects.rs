@@ -5,6 +5,7 @@
 use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
+use compact_str::CompactString;
 use trivet_base::types::{Lookup, Request, ScanBounds};
 use trivet_node::monitor::{HasSubject, Subject};
 use trivet_node::security::Permit;
@@ -79,7 +80,7 @@ impl HasSubject for RowSubject<'_> {
 pub struct LibraryCall {
     user: Option<String>,
     caller: Option<Caller>,
-    place: OnceLock<(String, Option<String>)>,
+    place: OnceLock<(CompactString, Option<CompactString>)>,
 }
 
 impl LibraryCall {
@@ -89,8 +90,8 @@ impl LibraryCall {
     }
 
     /// Notes the main table of the call, and its key there: the id of an order, a user, a product or a job.
-    pub fn note_place(&self, table: String, key: Option<String>) {
-        let _ = self.place.set((table, key));
+    pub fn note_place(&self, table: &str, key: Option<&str>) {
+        let _ = self.place.set((table.into(), key.map(Into::into)));
     }
 }
 

@@ -14,6 +14,9 @@ use trivet_base::types::Answer;
 use crate::answers::encode_header;
 use crate::proto::orders::v1::{ListUserOrdersRequest, ListUserOrdersResponse};
 
+/// Memory reserved for the header and the page token of a response, in bytes.
+const AROUND_ORDERS_BYTES_USUAL: usize = 256;
+
 /// Writes the fields of a protobuf message. Like prost, it omits empty strings and zeros.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct FieldWriter(Vec<u8>);
@@ -137,13 +140,20 @@ impl Encoder for OrderPageCodec {
     type Error = Status;
 
     fn encode(&mut self, answer: Self::Item, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
-        encode_page(answer, buffer);
+        write_page(answer, buffer);
         Ok(())
     }
 }
 
+/// The bytes of the response.
+pub fn encode_page(answer: Answer<EncodedOrderPage>) -> Vec<u8> {
+    let mut response = Vec::with_capacity(answer.body.orders.0.len() + AROUND_ORDERS_BYTES_USUAL);
+    write_page(answer, &mut response);
+    response
+}
+
 /// Writes the response. A protobuf message is a sequence of fields, so its three parts can be encoded separately.
-pub fn encode_page(answer: Answer<EncodedOrderPage>, buffer: &mut impl BufMut) {
+fn write_page(answer: Answer<EncodedOrderPage>, buffer: &mut impl BufMut) {
     let EncodedOrderPage { orders, page_token } = answer.body;
     let before = ListUserOrdersResponse { header: Some(encode_header(answer.header)), ..Default::default() };
     let after = ListUserOrdersResponse { page_token, ..Default::default() };
@@ -184,8 +194,7 @@ mod tests {
             expected.orders.push(ListedOrder { order: Some(order), version: length });
         }
 
-        let mut encoded: Vec<u8> = Vec::new();
-        encode_page(Answer { header: decode_header(header).expect("a header"), body }, &mut encoded);
+        let encoded = encode_page(Answer { header: decode_header(header).expect("a header"), body });
         assert!(encoded == expected.encode_to_vec());
     }
 }

@@ -11,12 +11,15 @@ use trivet_base::types::{percent_encoded, push_percent_encoded};
 /// Prefix of all order ids.
 const ORDER_PREFIX: &str = "o-";
 
-/// Number of random digits in an order id: 60 bits. Four more digits choose its slot.
+/// Number of random digits in an order id: 60 bits.
 const RANDOM_DIGITS: usize = 12;
+/// Number of further digits, which choose its slot.
+const SLOT_DIGITS: usize = 4;
 
 /// Generates an order id in the slot of its user. The id may be in use.
 pub fn new_order_id(user_id: &str) -> String {
-    let mut id: String = ORDER_PREFIX.chars().chain(random_digits()).collect();
+    let mut id = String::with_capacity(ORDER_PREFIX.len() + RANDOM_DIGITS + SLOT_DIGITS);
+    id.extend(ORDER_PREFIX.chars().chain(random_digits()));
     id.extend(ending_in_slot(id.as_bytes(), slot_of_partition(user_id)));
     id
 }

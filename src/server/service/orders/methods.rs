@@ -65,7 +65,7 @@ pub async fn serve<Q: OrderMethod>(
     is_over_http: bool,
 ) -> Result<Q::Reply> {
     let (table, key) = request.place();
-    call.subject.note_place(table.to_owned(), key.map(str::to_owned));
+    call.subject.note_place(table, key);
 
     let reserve = if is_over_http { call.timeout / PARTS_DIVISOR } else { call.timeout };
     let scope = CallScope { edge: call.edge(), deadline: call.deadline, parts_until: call.deadline - reserve };

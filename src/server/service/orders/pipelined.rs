@@ -53,11 +53,6 @@ impl StreamServices {
         fn encoded(response: impl Message) -> Vec<u8> {
             response.encode_to_vec()
         }
-        let page = |page| {
-            let mut response = Vec::new();
-            encode_page(page, &mut response);
-            response
-        };
 
         match call.method.strip_prefix("/trivet.orders.v1.Orders/").unwrap_or_default() {
             "CreateOrder" => Box::pin(self.run::<orders::CreateOrderRequest>(call, arrival, encoded)).await,
@@ -65,7 +60,7 @@ impl StreamServices {
             "Transition" => Box::pin(self.run::<orders::TransitionRequest>(call, arrival, encoded)).await,
             "UpdateOrder" => Box::pin(self.run::<orders::UpdateOrderRequest>(call, arrival, encoded)).await,
             "GetOrder" => Box::pin(self.run::<orders::GetOrderRequest>(call, arrival, encoded)).await,
-            "ListUserOrders" => Box::pin(self.run::<orders::ListUserOrdersRequest>(call, arrival, page)).await,
+            "ListUserOrders" => Box::pin(self.run::<orders::ListUserOrdersRequest>(call, arrival, encode_page)).await,
             "UserStats" => Box::pin(self.run::<orders::UserStatsRequest>(call, arrival, encoded)).await,
             _ => Err(Error::invalid("the pipelined stream does not take this method: make a unary call")),
         }

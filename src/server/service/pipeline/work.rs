@@ -170,7 +170,7 @@ fn decode_call(
     let call = RowCall {
         method: Method::of(&request),
         arrived,
-        table,
+        table: table.into(),
         user: Some(incoming.user).filter(|user| !user.is_empty()),
         address,
         permit,
