@@ -114,6 +114,8 @@ impl Applier {
             responders.push((entry.id, responder));
         }
 
+        let following = self.log.as_ref().and_then(|log| log.cached_payload(last.index + 1));
+
         // The state machine may end its batch after any entry, so it needs the mark for any number of entries.
         loop {
             let position_after = |count: usize| {
@@ -127,7 +129,7 @@ impl Applier {
             };
 
             let machine = self.machine.get_mut().as_mut().expect("the machine is absent only during an installation");
-            let outcomes = machine.apply_some(&entries, &mark_after).map_err(io_error)?;
+            let outcomes = machine.apply_some(&entries, following.as_ref(), &mark_after).map_err(io_error)?;
             let count = outcomes.len();
             assert!((1..=entries.len()).contains(&count), "a machine returns one list of outcomes per applied entry");
             self.batch_entries.record(count as f64);

@@ -34,6 +34,11 @@ impl EntryCache {
         self.entries.front().map(|entry| entry.id.index)
     }
 
+    /// The entry with this index, if the cache has it.
+    pub fn get(&self, index: u64) -> Option<&LogEntry> {
+        self.entries.get(usize::try_from(index.checked_sub(self.first()?)?).ok()?)
+    }
+
     /// Memory of the cached entries in bytes.
     pub fn bytes(&self) -> usize {
         self.bytes

@@ -231,6 +231,14 @@ impl LogStore {
         }
     }
 
+    /// The payload of the entry at `index`, if the cache has it.
+    pub fn cached_payload(&self, index: u64) -> Option<Bytes> {
+        match &self.shared.state.lock().cache.get(index)?.payload {
+            Payload::Normal(command) => Some(command.0.clone()),
+            Payload::Blank | Payload::Membership(_) => None,
+        }
+    }
+
     /// Ends all waits for entries that will never be written, because the replica or the log writer has stopped.
     pub fn close(&self) {
         self.shared.closed.cancel();

@@ -35,7 +35,15 @@ pub trait Machine: Send + 'static {
 
     /// Like [`Machine::apply`], but the batch may end after any entry, because short entries can have large effects.
     /// Returns the outcomes of the applied entries, at least one. `mark_after` gives the mark for a number of entries.
-    fn apply_some(&mut self, entries: &[Entry], mark_after: &dyn Fn(usize) -> Bytes) -> storage::Result<Vec<Outcomes>> {
+    ///
+    /// `following` is the payload after these entries, if the replica has it in memory. It may never be committed.
+    fn apply_some(
+        &mut self,
+        entries: &[Entry],
+        following: Option<&Bytes>,
+        mark_after: &dyn Fn(usize) -> Bytes,
+    ) -> storage::Result<Vec<Outcomes>> {
+        let _ = following;
         self.apply(entries.to_vec(), mark_after(entries.len()))
     }
 

@@ -1,7 +1,7 @@
 //! The state that a replica's state machine shares with the replica's readers.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use arc_swap::ArcSwap;
 use parking_lot::Mutex;
@@ -62,6 +62,8 @@ pub struct SharedState {
     pub clients_ahead: Mutex<ClientsAhead>,
     /// The permits that foreign writes have lacked.
     pub missing_permits: MissingPermits,
+    /// The index of an applied entry that has found only new keys, until a proposal names it (`applying::new_keys`).
+    pub new_keys_at: AtomicU64,
     /// Whether the replica was stopped, or the guest has left its carrier. Set before the data may change or disappear.
     ended: AtomicBool,
     /// Whether the replica is known to differ from the majority.
@@ -81,6 +83,7 @@ impl SharedState {
             before_fence: Mutex::default(),
             clients_ahead: Mutex::default(),
             missing_permits: MissingPermits::default(),
+            new_keys_at: AtomicU64::new(0),
             ended: AtomicBool::new(false),
             damaged: AtomicBool::new(false),
         }

@@ -3,6 +3,7 @@
 mod cold_keys;
 mod first_keys;
 pub(crate) mod heap;
+mod shortcuts;
 mod work;
 
 use std::collections::BTreeMap;

@@ -42,7 +42,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     // Few commands belong to view maintenance, transactions, links or filters. The boxes keep all others small.
     let builder = builder.boxed(".trivet.internal.Command.feed").boxed(".trivet.v1.Call.call.feed");
     let builder = builder.boxed(".trivet.v1.Call.call.filtered_scan").boxed(".trivet.v1.Call.call.filtered_lookup");
-    let builder = builder.boxed(".trivet.internal.Command.round").boxed(".trivet.internal.Command.attached");
+    let builder = builder.boxed(".trivet.internal.Command.round");
     let builder = builder.boxed(".trivet.internal.Command.owner").boxed(".trivet.internal.Command.delivered");
     builder.boxed(".trivet.internal.Command.upkeep").boxed(".trivet.internal.Command.step").compile_fds(set)?;
     Ok(())

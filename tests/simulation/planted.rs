@@ -76,6 +76,8 @@ found! {
         CachedPageTooNew;
         CachedPageKeepsDeletedRow;
         CachedPageMissesWrite;
+        NewKeysOfAnotherEntry;
+        CarriedOutcomeLosesSums;
         CarriedOutcomeSkipped;
         ExpiryPassedEarly;
         AttachedOutOfStep;

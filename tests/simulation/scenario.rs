@@ -278,6 +278,8 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
         | Bug::CachedPageTooNew
         | Bug::CachedPageKeepsDeletedRow
         | Bug::CachedPageMissesWrite
+        | Bug::NewKeysOfAnotherEntry
+        | Bug::CarriedOutcomeLosesSums
         | Bug::CarriedOutcomeSkipped
         | Bug::ExpiryPassedEarly
         | Bug::AttachedOutOfStep

@@ -247,6 +247,10 @@ bugs! {
     CachedPageKeepsDeletedRow = "cached-page-keeps-deleted-row";
     /// A page is cached although its range was written during the scan.
     CachedPageMissesWrite = "cached-page-misses-write";
+    /// A replica takes the leader's word that the keys of an entry are new for a later entry too.
+    NewKeysOfAnotherEntry = "new-keys-of-another-entry";
+    /// A version carries the outcome of a write whose result has sums, which a repeat then lacks.
+    CarriedOutcomeLosesSums = "carried-outcome-loses-sums";
     /// A restarted replica does not search versions for the outcomes of requests from before its start.
     CarriedOutcomeSkipped = "carried-outcome-skipped";
     /// The time of an idle shard passes an expiry that has not left the history window.

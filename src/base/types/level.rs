@@ -41,6 +41,8 @@ impl Level {
     pub const CHANGE_TIMES: Level = Level(6);
     /// From this level on, a write can carry its effects on local views.
     pub const ATTACHED_EFFECTS: Level = Level(6);
+    /// From this level on, a version can carry the outcome of a write with conditions or several keys.
+    pub const CARRIED_OUTCOMES: Level = Level(6);
     /// The level of the previous release, and the oldest one at which this build serves.
     pub const PREVIOUS: Level = Level(5);
     /// The newest level that this build knows. New clusters begin with it.

@@ -7,8 +7,8 @@ use bytes::Bytes;
 use trivet_base::catalog::TableEntry;
 use trivet_base::runtime::{Instant, sleep};
 use trivet_base::types::{
-    Action, Answer, Condition, Error, Operation, Outcome, Reason, Request, Response, Result, Role, ShardDescriptor,
-    Timestamp, Transaction, Write,
+    Action, Answer, Condition, Error, Level, Operation, Outcome, Reason, Request, Response, Result, Role,
+    ShardDescriptor, Timestamp, Transaction, Write,
 };
 use trivet_shard::{Command, Served, Shard, SourceProof, WriteSettings};
 
@@ -41,7 +41,7 @@ impl Router {
                  so that they stay in one shard; other keys need a transaction",
             ));
         }
-        let anchor = layout.encode(first);
+        let anchor = layout.encode_transient(first);
 
         // This part runs only on the shard's leader, once for each attempt.
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
@@ -52,12 +52,12 @@ impl Router {
 
             let mut command = Command::of(descriptor.epoch, write.clone());
             command.settings.unfed_at = Some(unfed_at);
-            command.settings.limits_work = limits_work(write);
+            self.set_work(&mut command);
             for condition in &mut command.write.conditions {
-                condition.key = layout.encode(&condition.key);
+                condition.key = layout.encode_transient(&condition.key);
             }
             for operation in &mut command.write.operations {
-                operation.key = layout.encode(&operation.key);
+                operation.key = layout.encode_transient(&operation.key);
                 self.admit(entry, &operation.action, || shard.state().last_timestamp, &mut command.settings)?;
             }
 
@@ -107,16 +107,17 @@ impl Router {
 
         // An encoded key contains its table, so one command can hold the keys of all tables.
         let table = |name: &str| tables.iter().find(|known| known.descriptor.name == name).unwrap_or(entry);
+        let encoded = |name: &str, key: &[u8]| table(name).layout.encode_transient(key);
         let mut command = Command::default();
         command.write.request = transaction.request;
         for (name, Condition { key, test }) in &transaction.conditions {
-            command.write.conditions.push(Condition { key: table(name).layout.encode(key), test: test.clone() });
+            command.write.conditions.push(Condition { key: encoded(name, key), test: test.clone() });
         }
         for (name, Operation { key, action }) in &transaction.operations {
             self.admit(table(name), action, || Timestamp::MAX, &mut command.settings)?;
-            command.write.operations.push(Operation { key: table(name).layout.encode(key), action: action.clone() });
+            command.write.operations.push(Operation { key: encoded(name, key), action: action.clone() });
         }
-        command.settings.limits_work = limits_work(&command.write);
+        self.set_work(&mut command);
 
         let command = &command;
         let tables = &tables;
@@ -184,6 +185,15 @@ impl Router {
         Ok(())
     }
 
+    /// Sets how the shard does the work of a command. Plain puts read no stored value, so their log entries omit both flags.
+    fn set_work(&self, Command { write, settings, .. }: &mut Command) {
+        let is_put = |operation: &Operation| matches!(operation.action, Action::Put { .. });
+        settings.limits_work = !write.conditions.is_empty() || !write.operations.iter().all(is_put);
+
+        let is_single_put = !settings.limits_work && write.operations.len() == 1;
+        settings.carries_outcome = !is_single_put && self.member.directory().level().level >= Level::CARRIED_OUTCOMES;
+    }
+
     fn written(&self, routed: Routed<Outcome>) -> Result<Answer<Outcome>> {
         match routed {
             Routed::Here(served, descriptor) => {
@@ -206,11 +216,6 @@ impl Router {
             }
         }
     }
-}
-/// The value of [`WriteSettings::limits_work`]. Plain puts read no stored value, so their log entries omit the flag.
-fn limits_work(write: &Write) -> bool {
-    let is_put = |operation: &Operation| matches!(operation.action, Action::Put { .. });
-    !write.conditions.is_empty() || !write.operations.iter().all(is_put)
 }
 
 fn empty() -> Error {

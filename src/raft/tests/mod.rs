@@ -133,6 +133,7 @@ impl Machine for TestMachine {
     fn apply_some(
         &mut self,
         entries: &[crate::Entry],
+        _: Option<&Bytes>,
         mark_after: &dyn Fn(usize) -> Bytes,
     ) -> storage::Result<Vec<Outcomes>> {
         let count = entries.iter().position(|entry| entry.index % 3 == 0).map_or(entries.len(), |last| last + 1);

@@ -6,9 +6,10 @@
 //! The messages of refusals are stored in outcome records. So they must never change: replicas of different releases would
 //! store different records, and their checksums would differ.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 
 use bytes::Bytes;
+use smallvec::SmallVec;
 use trivet_base::document::{self, TestedField};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{
@@ -31,8 +32,8 @@ pub struct Evaluated {
     pub verdict: Verdict,
     /// The new versions, at most one per key. Empty unless the command was applied.
     pub versions: Vec<(Bytes, Version)>,
-    /// The keys whose expiry counts from the command's timestamp.
-    pub new_ttls: HashSet<Bytes>,
+    /// For each version: whether its expiry counts from the command's timestamp.
+    pub new_ttls: NewTtls,
     /// The earliest expiry of a value that the command has read. From then on, the command could have another effect.
     pub valid_until_ms: Option<u64>,
     /// The command's first key, if the command has found no version of it and writes one. Its row enters the row cache,
@@ -41,10 +42,13 @@ pub struct Evaluated {
     pub created_key: Option<Bytes>,
 }
 
+type NewTtls = SmallVec<bool, 16>;
+
 impl Evaluated {
     /// Effects that rely on no stored value, and start no time to live.
     fn plain(verdict: Verdict, versions: Vec<(Bytes, Version)>) -> Evaluated {
-        Evaluated { verdict, versions, new_ttls: HashSet::new(), valid_until_ms: None, created_key: None }
+        let new_ttls = smallvec::from_elem(false, versions.len());
+        Evaluated { verdict, versions, new_ttls, valid_until_ms: None, created_key: None }
     }
 }
 
@@ -73,7 +77,7 @@ struct CommandEvaluation<'a, 'b> {
     /// The versions written so far, and the place of each key after the first [`UNINDEXED_VERSIONS_MAX`].
     versions: Vec<(Bytes, Version)>,
     by_key: HashMap<Bytes, usize>,
-    new_ttls: HashSet<Bytes>,
+    new_ttls: NewTtls,
     valid_until_ms: Option<u64>,
     work: CommandWork,
     field_tests: HashMap<&'a [u8], FieldTests<'a>>,
@@ -133,7 +137,7 @@ pub fn evaluate(
         scratch,
         versions: Vec::new(),
         by_key: HashMap::new(),
-        new_ttls: HashSet::new(),
+        new_ttls: NewTtls::new(),
         valid_until_ms: None,
         work: CommandWork::default(),
         field_tests: FieldTests::by_key(&write.conditions),
@@ -178,7 +182,16 @@ pub fn evaluate(
 
 impl CommandEvaluation<'_, '_> {
     fn test(&mut self, key: &Bytes, test: &Test) -> Result<(), EarlyEnd> {
-        let current = self.current(key)?;
+        // Conditions come before operations, so the command has no version of its own yet.
+        let current = if *test == Test::Absent {
+            let found = self.scratch.newest_unless_new(key).map_err(EarlyEnd::Storage)?;
+            let newest = self.unless_settled(key, found);
+            self.count_read(newest.as_ref());
+            self.rely_on(key, newest)
+        } else {
+            self.current(key)?
+        };
+
         let holds = match (test, &current) {
             (Test::Absent, _) => current.is_none(),
             (_, None) => false,
@@ -295,19 +308,21 @@ impl CommandEvaluation<'_, '_> {
     fn newest(&mut self, key: &Bytes) -> Result<Option<Version>, EarlyEnd> {
         let newest = match self.place_of(key) {
             Some(at) => Some(self.versions[at].1.clone()),
-            None => self.look_up(key).map_err(EarlyEnd::Storage)?,
+            None => {
+                let found = self.scratch.newest_with_settled(key, Timestamp::MAX).map_err(EarlyEnd::Storage)?;
+                self.unless_settled(key, found)
+            }
         };
         self.count_read(newest.as_ref());
         Ok(newest)
     }
 
-    /// The newest version of a key before this command.
-    fn look_up(&mut self, key: &Bytes) -> storage::Result<Option<Version>> {
-        let found = self.scratch.newest_with_settled(key, Timestamp::MAX)?;
+    /// The newest version of a key before this command, from what a lookup has found.
+    fn unless_settled(&mut self, key: &Bytes, found: Option<Version>) -> Option<Version> {
         if self.first_key == Some(key) {
             self.is_first_key_new = found.is_none();
         }
-        Ok(found.filter(|version| !is_settled(version, (self.horizon)(key))))
+        found.filter(|version| !is_settled(version, (self.horizon)(key)))
     }
 
     fn created_key(&mut self) -> Option<Bytes> {
@@ -321,10 +336,16 @@ impl CommandEvaluation<'_, '_> {
 
     /// The value of a key, on which the command relies from now on.
     fn current(&mut self, key: &Bytes) -> Result<Option<Versioned>, EarlyEnd> {
-        let current = live(self.newest(key)?, self.timestamp.millis());
-        let expires_ms = current.as_ref().and_then(|found| found.expires_ms).filter(|_| !self.new_ttls.contains(key));
+        let newest = self.newest(key)?;
+        Ok(self.rely_on(key, newest))
+    }
+
+    fn rely_on(&mut self, key: &Bytes, newest: Option<Version>) -> Option<Versioned> {
+        let current = live(newest, self.timestamp.millis());
+        let is_stored = |_: &u64| self.place_of(key).is_none_or(|at| !self.new_ttls[at]);
+        let expires_ms = current.as_ref().and_then(|found| found.expires_ms).filter(is_stored);
         self.rely_until(expires_ms);
-        Ok(current)
+        current
     }
 
     /// Notes that the command would have another effect from this expiry on.
@@ -340,11 +361,8 @@ impl CommandEvaluation<'_, '_> {
 
     /// Stages a version that does not keep the expiry of the one before.
     fn replace(&mut self, key: &Bytes, version: Version, has_new_ttl: bool) {
-        if !self.new_ttls.is_empty() {
-            self.new_ttls.remove(key);
-        }
-        self.new_ttls.extend(has_new_ttl.then(|| key.clone()));
-        self.stage(key, version);
+        let at = self.stage(key, version);
+        self.new_ttls[at] = has_new_ttl;
     }
 
     /// The place of a key among the staged versions.
@@ -353,16 +371,20 @@ impl CommandEvaluation<'_, '_> {
         among_first.or_else(|| self.by_key.get(key).copied())
     }
 
-    fn stage(&mut self, key: &Bytes, version: Version) {
-        match self.place_of(key) {
-            Some(at) => self.versions[at].1 = version,
-            None => {
-                if self.versions.len() >= UNINDEXED_VERSIONS_MAX {
-                    self.by_key.insert(key.clone(), self.versions.len());
-                }
-                self.versions.push((key.clone(), version));
-            }
+    /// Stages a version, and returns its place.
+    fn stage(&mut self, key: &Bytes, version: Version) -> usize {
+        if let Some(at) = self.place_of(key) {
+            self.versions[at].1 = version;
+            return at;
         }
+
+        let at = self.versions.len();
+        if at >= UNINDEXED_VERSIONS_MAX {
+            self.by_key.insert(key.clone(), at);
+        }
+        self.versions.push((key.clone(), version));
+        self.new_ttls.push(false);
+        at
     }
 
     /// Bounds the memory of a new value that is no part of the log entry.

@@ -302,7 +302,7 @@ impl Ledger {
         }
         match (command.step.as_deref(), neighbours) {
             (Some(TransactionStep::Joint { others, now }), Some(neighbours)) => {
-                self.apply_joint(command, (others, *now), stamped, neighbours, work)
+                self.apply_joint(command, (others, *now), proposal, neighbours, work)
             }
             (Some(step), _) => self.apply_step(command, step, stamped, work),
             (None, neighbours) => self.apply_write(command, proposal, neighbours, work),
@@ -350,12 +350,11 @@ impl Ledger {
             self.apply_attached((write, &attached), timestamp, neighbours, work)?;
         }
 
-        let carry = proposal.versions_carry_outcomes && outcomes::is_carried(write, timestamp);
-        let origin = write.request.filter(|_| carry).map(|request| Origin { request, fingerprint });
+        let record = OutcomeRecord { fingerprint, decided: timestamp, verdict: verdict.clone() };
+        let origin = outcomes::carried_origin(command, proposal, &record, &versions);
         self.store_versions(timestamp, versions, origin.as_ref(), work)?;
         work.created.extend(created_key);
-        let record = OutcomeRecord { fingerprint, decided: timestamp, verdict: verdict.clone() };
-        self.store_outcome(anchor, write.request, record, carry, work)?;
+        self.store_outcome(anchor, write.request, record, origin.is_some(), work)?;
         Ok(verdict)
     }
 
@@ -388,12 +387,12 @@ impl Ledger {
     }
 
     /// Adds the versions of one command to the storage batch, to the state that the next commands see, and to the
-    /// recent changes.
+    /// recent changes. The first version gets the `origin`.
     pub fn store_versions(
         &mut self,
         timestamp: Timestamp,
         versions: Vec<(Bytes, Version)>,
-        origin: Option<&Origin>,
+        mut origin: Option<&Origin>,
         work: &mut ApplyBatch<'_>,
     ) -> storage::Result<()> {
         if versions.is_empty() {
@@ -401,7 +400,7 @@ impl Ledger {
         }
 
         for (key, value) in &versions {
-            work.put(version::transient_key(key, value.timestamp), value.encode_from(origin))?;
+            work.put(version::transient_key(key, value.timestamp), value.encode_from(origin.take()))?;
         }
         self.state.written.note(timestamp);
 

@@ -7,6 +7,7 @@
 
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
 use trivet_base::keyspace::side;
@@ -18,6 +19,7 @@ use trivet_storage::budget::{self, Budgeted};
 use trivet_storage::{self as storage, Batch, Engine, Family, Mutation};
 
 use crate::applying::ledger::{ApplyBatch, Ledger};
+use crate::applying::new_keys::NewKeys;
 use crate::applying::outcomes::{RECENT_OUTCOMES_MAX, RecentOutcomes};
 use crate::applying::read_plan::planned_reads;
 use crate::applying::scratch::{Scratch, run_step};
@@ -84,12 +86,12 @@ impl ShardMachine {
     /// gives Raft's position after that many entries.
     fn apply_batch(
         &mut self,
-        entries: &[Entry],
+        (entries, following): (&[Entry], Option<&Bytes>),
         mark_after: &dyn Fn(usize) -> Bytes,
         end: BatchEnd,
     ) -> storage::Result<Vec<Outcomes>> {
         let engine = &*self.engine;
-        let planner = |missed: &[u8]| planned_reads(entries, missed);
+        let planner = |missed: &[u8]| planned_reads(entries, following, missed);
         // The lock keeps the memory budget from evicting an outcome before it is stored.
         let mut recent = self.recent.lock();
         let mut work = ApplyBatch {
@@ -108,15 +110,21 @@ impl ShardMachine {
 
         let mut all = Vec::with_capacity(entries.len());
         self.own.open();
-        for entry in entries {
+        let mut new_keys_at = 0;
+        for (number, entry) in entries.iter().enumerate() {
             let mut outcomes = Outcomes::new();
             let changes_before = work.batch.changes.len();
             if let Some(payload) = entry.payload.clone() {
                 let proposal = Proposal::decode(payload)?;
                 let position = (entry.index, entry.members_at);
+                work.scratch.new_keys = NewKeys::of_first(&entries[number..], following);
                 self.own.apply(&proposal, position, None, &mut work, &mut outcomes)?;
                 if let Some(guests) = &mut guests {
                     guests.apply(&mut self.own, &proposal, position, &mut work, &mut outcomes)?;
+                }
+
+                if work.scratch.new_keys == NewKeys::AllSoFar {
+                    new_keys_at = entry.index;
                 }
             }
             all.push(outcomes);
@@ -156,6 +164,7 @@ impl ShardMachine {
             guests.publish(engine, now);
         }
         self.own.publish(engine, now);
+        self.own.shared.new_keys_at.store(new_keys_at, Ordering::Relaxed);
         self.home.notify(events);
         recent.trim();
         self.commands_applied.increment(commands as u64);
@@ -179,11 +188,16 @@ impl Machine for ShardMachine {
     }
 
     fn apply(&mut self, entries: Vec<Entry>, mark: Bytes) -> storage::Result<Vec<Outcomes>> {
-        self.apply_batch(&entries, &|_| mark.clone(), BatchEnd::AfterAllEntries)
+        self.apply_batch((&entries, None), &|_| mark.clone(), BatchEnd::AfterAllEntries)
     }
 
-    fn apply_some(&mut self, entries: &[Entry], mark_after: &dyn Fn(usize) -> Bytes) -> storage::Result<Vec<Outcomes>> {
-        self.apply_batch(entries, mark_after, BatchEnd::WhenFull)
+    fn apply_some(
+        &mut self,
+        entries: &[Entry],
+        following: Option<&Bytes>,
+        mark_after: &dyn Fn(usize) -> Bytes,
+    ) -> storage::Result<Vec<Outcomes>> {
+        self.apply_batch((entries, following), mark_after, BatchEnd::WhenFull)
     }
 
     fn cutter(&self) -> Arc<dyn Cutter> {

@@ -4,11 +4,11 @@
 //! Older requests are refused before their outcome is looked up (`requests_from_ms`), so a record may be dropped once
 //! its request would be refused.
 //!
-//! The most common request is a single put. Its outcome follows from the version that it wrote. So if the table keeps
-//! history for longer than a request can be repeated, the version *carries the outcome*: the request's id is stored in
-//! the version (`storage::mvcc::Origin`), and there is no record. That halves what storage has to write. For a repeat,
-//! the replica searches the versions written around the request's time of issue. If the put was applied too long before
-//! or after that time ([`is_carried`]), the outcome is stored as a record.
+//! Most requests succeed, return no sums, and give their first key a value. Their outcome follows from that version. So if
+//! the table keeps history for longer than a request can be repeated, the version *carries the outcome*: the request's id is
+//! stored in the version (`storage::mvcc::Origin`), and there is no record. For a put, that halves what storage has to write.
+//! For a repeat, the replica searches the versions written around the request's time of issue. If the write was applied too
+//! long before or after that time ([`carried_origin`]), the outcome is stored as a record.
 //!
 //! A record is stored in the column family `Data`, under the encoded key of the command's first key, so it moves with
 //! its range. Therefore the first key is part of a request's identity. If an id is used again with the same first key
@@ -23,17 +23,20 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use prost::Message;
+use smallvec::SmallVec;
 use trivet_base::catalog::SeenRequests;
 use trivet_base::keyspace::side;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::transient;
-use trivet_base::types::{Action, Error, Observed, Outcome, Reason, RequestId, Result, Timestamp, Versioned, Write};
+use trivet_base::types::{Action, Error, Observed, Outcome, Reason, RequestId, Result, Timestamp, Versioned};
 use trivet_storage::budget::{Evict, allocated};
-use trivet_storage::mvcc::{self, Origin};
+use trivet_storage::mvcc::{self, Origin, Version};
 use trivet_storage::{self as storage, Family, Lookup, Reader, Tier};
 use trivet_wire::proto::internal as log;
 
 use crate::applying::carrying_clients::CarryingClients;
+use crate::proposing::command::Command;
+use crate::proposing::proposal::Proposal;
 use crate::state::{REQUEST_RETENTION_MS, State};
 
 /// Maximum number of outcomes in memory per replica: several seconds of a busy shard's writes, about 2 MB.
@@ -140,15 +143,30 @@ impl OutcomeRecord {
     }
 }
 
-/// Whether the version that this write creates at `timestamp` can carry the outcome, so that no record is needed.
-pub fn is_carried(write: &Write, timestamp: Timestamp) -> bool {
-    let single_put = write.conditions.is_empty()
+/// The origin by which the first of a command's new `versions` carries its outcome. `None` if the outcome needs a record.
+pub fn carried_origin(
+    command: &Command,
+    proposal: &Proposal,
+    record: &OutcomeRecord,
+    versions: &[(Bytes, Version)],
+) -> Option<Origin> {
+    let write = &command.write;
+    let request = write.request.filter(|_| proposal.versions_carry_outcomes)?;
+    let is_single_put = write.conditions.is_empty()
         && matches!(write.operations.as_slice(), [operation] if matches!(operation.action, Action::Put { .. }));
-    single_put
-        && write.request.is_some_and(|request| {
-            let (from, to) = carried_within(request.issued_ms);
-            from <= timestamp && timestamp <= to
-        })
+    if !is_single_put && !command.settings.carries_outcome {
+        return None;
+    }
+
+    // A repeat searches only the values of the first key, and learns nothing but their version.
+    let (key, version) = versions.first()?;
+    let outcome = record.verdict.as_ref().ok().filter(|outcome| outcome.applied)?;
+    let has_sums = !outcome.integers.is_empty() && !planted::is(Bug::CarriedOutcomeLosesSums);
+    let is_found = Some(key) == write.keys().next() && version.value.is_some();
+
+    let (from, to) = carried_within(request.issued_ms);
+    let is_timely = (from..=to).contains(&record.decided);
+    (is_found && is_timely && !has_sums).then_some(Origin { request, fingerprint: record.fingerprint })
 }
 
 /// The first and last timestamp of versions that may carry the outcome of a request issued at `issued_ms`.
@@ -246,7 +264,10 @@ pub fn carried(
 pub type OutcomeKey = (Bytes, RequestId);
 
 /// The key of a cached record: the request's time of issue, then the parts of its [`OutcomeKey`].
-type ByAge = (u64, RequestId, Bytes);
+type ByAge = (u64, RequestId, SmallVec<u8, INLINE_KEY_BYTES>);
+
+/// A cached record needs no allocation for a key of this length, such as an encoded order id.
+const INLINE_KEY_BYTES: usize = 32;
 
 /// The recent records of one replica.
 #[derive(Debug)]
@@ -305,7 +326,7 @@ impl RecentOutcomes {
 
     /// Says whether the shard has seen a request, as far as the cache can tell.
     pub fn find(&self, (anchor, request): &OutcomeKey) -> CachedOutcome<'_> {
-        match self.records.get(&(request.issued_ms, *request, anchor.clone())) {
+        match self.records.get(&(request.issued_ms, *request, anchor[..].into())) {
             Some(record) => CachedOutcome::Seen(record),
             None if request.issued_ms >= self.covered_from_ms => CachedOutcome::Unseen,
             None => CachedOutcome::Unknown,
@@ -344,7 +365,7 @@ impl RecentOutcomes {
         }
 
         self.memory += memory_of(&anchor, &record);
-        let key = (request.issued_ms, request, Bytes::copy_from_slice(&anchor));
+        let key = (request.issued_ms, request, anchor[..].into());
         if let Some(replaced) = self.records.insert(key, record) {
             self.note_removed(&anchor, replaced);
         }
@@ -398,7 +419,8 @@ fn memory_of(anchor: &[u8], record: &OutcomeRecord) -> usize {
         }
         Err(error) => error.message.len(),
     };
-    2 * size_of::<(ByAge, OutcomeRecord)>() + allocated(anchor.len()) + details
+    let key = if anchor.len() > INLINE_KEY_BYTES { allocated(anchor.len()) } else { 0 };
+    2 * size_of::<(ByAge, OutcomeRecord)>() + key + details
 }
 
 /// The value that an outcome reports for an unmet condition.

@@ -6,23 +6,28 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
-use trivet_base::types::{Action, TableId, Timestamp};
+use trivet_base::types::{Action, Condition, TableId, Test, Timestamp};
 use trivet_projection::{Effect, hides};
 use trivet_raft::Entry;
 use trivet_storage::prefetch::PlannedRead;
 
+use crate::applying::new_keys::NewKeys;
 use crate::feeds::FeedCommand;
 use crate::proposing::command::Command;
 use crate::proposing::proposal::Proposal;
 use crate::views::{self, RoundAction, RoundCommand, ViewCommand};
 
-/// The reads of these entries in their order, one for each key. `missed` is an encoded key that they have just read.
-pub fn planned_reads(entries: &[Entry], missed: &[u8]) -> Vec<PlannedRead> {
+/// The reads of these entries in their order, one for each key. `following` is the payload after them, and `missed` an encoded
+/// key that they have just read.
+pub fn planned_reads(entries: &[Entry], following: Option<&Bytes>, missed: &[u8]) -> Vec<PlannedRead> {
     let mut plan = ReadPlan::default();
-    for proposal in entries.iter().filter_map(|entry| Proposal::decode(entry.payload.clone()?).ok()) {
+    for (number, entry) in entries.iter().enumerate() {
+        let Some(Ok(proposal)) = entry.payload.clone().map(Proposal::decode) else { continue };
+        let new_keys = NewKeys::of_first(&entries[number..], following);
+
         let of_guests = proposal.pieces.iter().flat_map(|piece| &piece.proposal.commands);
         for command in proposal.commands.iter().chain(of_guests) {
-            plan.add_write(command);
+            plan.add_write(command, new_keys);
             plan.add_maintenance(command);
         }
     }
@@ -33,6 +38,10 @@ pub fn planned_reads(entries: &[Entry], missed: &[u8]) -> Vec<PlannedRead> {
         puts.iter().filter(|key| table_of(key) == table_of(missed)).for_each(|key| plan.add_newest(key));
     }
     plan.reads
+}
+
+fn decoded(effects: &[Bytes]) -> impl Iterator<Item = Effect> {
+    effects.iter().filter_map(|effect| Effect::decode(effect.clone()).ok())
 }
 
 fn table_of(encoded: &[u8]) -> Option<TableId> {
@@ -60,8 +69,12 @@ impl ReadPlan {
     }
 
     /// Adds the reads of a plain write, or of a step of a transaction.
-    fn add_write(&mut self, command: &Command) {
-        command.write.conditions.iter().for_each(|condition| self.add_newest(&condition.key));
+    fn add_write(&mut self, command: &Command, new_keys: NewKeys) {
+        for Condition { key, test } in &command.write.conditions {
+            if *test != Test::Absent || new_keys != NewKeys::AllOnLeader {
+                self.add_newest(key);
+            }
+        }
         for operation in &command.write.operations {
             match operation.action {
                 Action::Put { .. } => self.puts.push(operation.key.clone()),
@@ -74,18 +87,18 @@ impl ReadPlan {
     /// Adds the reads of a command of a view or a link.
     fn add_maintenance(&mut self, command: &Command) {
         match &command.view {
-            Some(ViewCommand::Update(update)) => self.add_effects(&update.view.0, &update.effects, |_| false),
+            Some(ViewCommand::Update(update)) => self.add_effects(&update.view.0, decoded(&update.effects), |_| false),
             Some(ViewCommand::Repair(repair)) => repair.rows.iter().for_each(|(key, _)| self.add_newest(key)),
             Some(ViewCommand::Reset(_)) | None => {}
         }
 
-        for view in command.attached.iter().flat_map(|attached| &attached.views) {
-            self.add_effects(&view.view.0.to_be_bytes(), &view.effects, |_| false);
+        for view in command.attached.iter().flat_map(|attached| attached.sources()).flat_map(|source| source.views) {
+            self.add_effects(&view.view.0.to_be_bytes(), view.decode(&command.write).into_iter().flatten(), |_| false);
         }
 
         // A round also looks for its own earlier versions of the visible rows.
         if let Some(RoundCommand { view, action: RoundAction::Update { effects, .. }, .. }) = command.round.as_deref() {
-            self.add_effects(&view.0, effects, |key| !hides(key));
+            self.add_effects(&view.0, decoded(effects), |key| !hides(key));
         }
 
         if let Some(FeedCommand::Feed(feed)) = command.feed.as_deref()
@@ -97,9 +110,9 @@ impl ReadPlan {
 
     /// Adds the reads of effects on the view that has the encoded key `start`. `is_read` says which of the written rows
     /// the command reads too.
-    fn add_effects(&mut self, start: &[u8], effects: &[Bytes], is_read: impl Fn(&[u8]) -> bool) {
+    fn add_effects(&mut self, start: &[u8], effects: impl Iterator<Item = Effect>, is_read: impl Fn(&[u8]) -> bool) {
         let Some(layout) = table_of(start).map(views::layout) else { return };
-        for effect in effects.iter().filter_map(|effect| Effect::decode(effect.clone()).ok()) {
+        for effect in effects {
             if let Some(read) = views::first_read(&layout, &effect) {
                 self.add(read);
             }

@@ -11,6 +11,7 @@ use trivet_storage::mvcc::Version;
 use trivet_storage::prefetch::{BatchReader, ReadPlanner};
 use trivet_storage::{self as storage, Engine, Reader, Spill, mvcc};
 
+use crate::applying::new_keys::NewKeys;
 use crate::applying::work_limits::BATCH_WORK_BYTES_MAX;
 
 /// Number of lookups whose results a batch keeps.
@@ -33,6 +34,8 @@ pub struct Scratch<'a> {
     /// The size of the values that writes have read or reported. Each command adds the same amount on all replicas, so
     /// reads that depend on a cache must not count.
     pub read_bytes: usize,
+    /// What is known about the keys that the current entry tests for absence.
+    pub new_keys: NewKeys,
 }
 
 /// Runs a step of a batch. The steps of a [full](Scratch::is_full) batch let the node's other tasks continue.
@@ -57,6 +60,7 @@ impl<'a> Scratch<'a> {
             looked_up: VecDeque::new(),
             spill: Spill::new(reader),
             read_bytes: 0,
+            new_keys: NewKeys::default(),
         }
     }
 
@@ -110,11 +114,30 @@ impl<'a> Scratch<'a> {
             return Ok(stored.clone());
         }
         let stored = self.reader.newest(key, at)?;
+        self.remember(key, stored.clone());
+        Ok(stored)
+    }
+
+    /// Like [`Scratch::newest_with_settled`], for the newest version of a key that a condition tests for absence.
+    pub(crate) fn newest_unless_new(&mut self, key: &Bytes) -> storage::Result<Option<Version>> {
+        if self.new_keys == NewKeys::AllOnLeader {
+            self.remember(key, None);
+            return Ok(None);
+        }
+
+        let found = self.newest_with_settled(key, Timestamp::MAX)?;
+        self.new_keys = match self.new_keys {
+            NewKeys::Untested | NewKeys::AllSoFar if found.is_none() => NewKeys::AllSoFar,
+            _ => NewKeys::NotAll,
+        };
+        Ok(found)
+    }
+
+    fn remember(&mut self, key: &Bytes, stored: Option<Version>) {
         if self.looked_up.len() == LOOKED_UP_MAX {
             self.looked_up.pop_front();
         }
-        self.looked_up.push_back((key.clone(), stored.clone()));
-        Ok(stored)
+        self.looked_up.push_back((key.clone(), stored));
     }
 }
 

@@ -6,53 +6,59 @@ use bytes::Bytes;
 use smallvec::SmallVec;
 use trivet_base::keyspace::{KeyRange, SlotRange};
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::types::{Position, Timestamp, Write};
+use trivet_base::types::{Position, ShardId, Timestamp, Write};
 use trivet_projection::Effect;
 use trivet_storage as storage;
 use trivet_storage::mvcc::Version;
 
-use super::effects::{AttachedEffects, ViewEffects};
+use super::effects::ViewEffects;
 use crate::applying::ledger::{ApplyBatch, Ledger};
 use crate::applying::scratch::Scratch;
 use crate::proposing::command::Command;
 use crate::transactions::Neighbours;
 use crate::views;
 
+/// The effects that the views may take, each with its source.
+pub(crate) type ValidEffects = SmallVec<(ShardId, ViewEffects<Bytes>), 2>;
+
 impl Ledger {
     /// Adds the attached effects of this shard's operations to `valid`, if they are those of the new `versions`. Call it
     /// before the versions are stored.
-    pub(crate) fn check_attached<'a>(
+    pub(crate) fn check_attached(
         &self,
-        command: &'a Command,
+        command: &Command,
         versions: &[(Bytes, Version)],
         scratch: &mut Scratch<'_>,
-        valid: &mut SmallVec<&'a ViewEffects, 4>,
+        valid: &mut ValidEffects,
     ) -> storage::Result<()> {
-        let Some(attached) = command.attached.as_deref().filter(|_| !versions.is_empty()) else { return Ok(()) };
-        let state = &self.state;
-        let is_next = |view: &&ViewEffects| {
-            let is_in_step = state.is_in_step(view.view, view.recovery_ms) || planted::is(Bug::AttachedOutOfStep);
-            (view.source, view.epoch) == (self.shard, state.epoch) && is_in_step
+        // Views treat expiring values by rules of their own, which the leader has not applied.
+        let is_lasting = !versions.is_empty() && versions.iter().all(|(_, version)| version.expires_ms.is_none());
+        let attached = command.attached.as_ref().filter(|_| is_lasting);
+        let Some(own) = attached.and_then(|attached| attached.sources().find(|it| it.source == self.shard)) else {
+            return Ok(());
         };
 
-        let mut own = attached.views.iter().filter(is_next).peekable();
-        // Views treat expiring values by rules of their own, which the leader has not applied.
-        let is_lasting = versions.iter().all(|(_, version)| version.expires_ms.is_none());
-        if own.peek().is_some() && is_lasting && self.replaces_as_assumed(command, attached, scratch)? {
-            valid.extend(own);
+        let state = &self.state;
+        let is_next = |view: &ViewEffects<Bytes>| {
+            let is_in_step = state.is_in_step(view.view, view.recovery_ms) || planted::is(Bug::AttachedOutOfStep);
+            view.epoch == state.epoch && is_in_step
+        };
+        let mut next = own.views.into_iter().filter(is_next).peekable();
+        if next.peek().is_some() && self.replaces_as_assumed(&command.write, &own.replaced, scratch)? {
+            valid.extend(next.map(|view| (self.shard, view)));
         }
         Ok(())
     }
 
     fn replaces_as_assumed(
         &self,
-        command: &Command,
-        attached: &AttachedEffects,
+        write: &Write,
+        assumed: &[(usize, Timestamp)],
         scratch: &mut Scratch<'_>,
     ) -> storage::Result<bool> {
         // Views contain an expired value until it is deleted, although commands see it as absent.
         let horizon = self.state.trimmable().expired_at();
-        for (number, operation) in command.write.operations.iter().enumerate() {
+        for (number, operation) in write.operations.iter().enumerate() {
             if !self.state.owns(&operation.key) {
                 continue;
             }
@@ -63,7 +69,7 @@ impl Ledger {
                 Some(Version { timestamp, expires_ms: None, .. }) => timestamp,
                 Some(_) => return Ok(false),
             };
-            if attached.replaced_by(number) != Some(replaced) && !planted::is(Bug::AttachedToAnotherVersion) {
+            if !assumed.contains(&(number, replaced)) && !planted::is(Bug::AttachedToAnotherVersion) {
                 return Ok(false);
             }
         }
@@ -73,14 +79,14 @@ impl Ledger {
     /// Applies the `valid` effects of a write with the version `at`. Each source is this guest or one of its neighbours.
     pub(crate) fn apply_attached(
         &mut self,
-        (write, valid): (&Write, &[&ViewEffects]),
+        (write, valid): (&Write, &ValidEffects),
         at: Timestamp,
         neighbours: &mut Neighbours<'_>,
         work: &mut ApplyBatch<'_>,
     ) -> storage::Result<()> {
-        for view in valid {
+        for (shard, view) in valid {
             if let Some(target) = view.target {
-                let source = neighbours.ledgers.get(&view.source).unwrap_or(self).state.range();
+                let source = neighbours.ledgers.get(shard).unwrap_or(self).state.range();
                 let Some(ledger) = neighbours.ledgers.get_mut(&target).filter(|it| it.state.table == view.view) else {
                     continue;
                 };
@@ -92,15 +98,13 @@ impl Ledger {
                     Some(effects) => ledger.take_effects(&effects, &source, at, work)?,
                     None => false,
                 };
-                neighbours
-                    .joints
-                    .note(neighbours.ledgers.get(&view.source).unwrap_or(self).state.table, neighbours.index);
+                neighbours.joints.note(neighbours.ledgers.get(shard).unwrap_or(self).state.table, neighbours.index);
                 if !is_taken {
                     continue;
                 }
             }
 
-            let source = neighbours.ledgers.get_mut(&view.source).unwrap_or(self);
+            let source = neighbours.ledgers.get_mut(shard).unwrap_or(self);
             Arc::make_mut(&mut source.state.delivery_marks).pass_attached(view.view, at);
             work.attached += 1;
         }

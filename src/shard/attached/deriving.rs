@@ -6,7 +6,9 @@
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
+use bytes::Bytes;
 use parking_lot::Mutex;
+use smallvec::SmallVec;
 use trivet_base::keyspace::{Layout, SlotRange, slot};
 use trivet_base::runtime::{Instant, Wait, timeout_at, waiting};
 use trivet_base::types::{Action, Epoch, ShardId, TableId, Test, Timestamp, Write};
@@ -14,7 +16,7 @@ use trivet_projection::{Effect, Projector, RowChange, coalesce};
 use trivet_storage::mvcc::{self, Version};
 use trivet_storage::{Lookup, Tier};
 
-use super::effects::{AttachedEffects, ViewEffects, written_value};
+use super::effects::{AttachedEffects, SourceEffects, ViewEffects, written_value};
 use crate::handle::Shard;
 use crate::state::State;
 
@@ -127,30 +129,28 @@ impl Shard {
         }
     }
 
-    /// Adds the effects of the operations on this shard's keys. `derived` counts the bytes of all effects of the write.
-    fn add_effects(&self, write: &Write, attached: &mut AttachedEffects, derived: &mut usize) {
+    /// The effects of the operations on this shard's keys. `derived` counts the bytes of all effects of the write.
+    fn effects_of(&self, write: &Write, derived: &mut usize) -> Option<SourceEffects<Vec<Effect>>> {
         let state = self.shared.state.load();
         let views = self.attached.0.load();
         let mut in_step = views.iter().filter(|registered| registered.is_in_step(&state)).peekable();
         // A source whose time is far ahead must not take its views into the future.
         if in_step.peek().is_none() || !self.clock.is_near(state.last_timestamp) {
-            return;
+            return None;
         }
-        let Some(changes) = self.predicted_changes(write, &state) else { return };
 
-        attached.replaced.resize(write.operations.len(), 0);
-        for change in &changes {
-            attached.replaced[change.operation] = change.before.as_ref().map_or(0, |before| before.timestamp.0);
-        }
-        attached.views.extend(in_step.filter_map(|registered| registered.view.effects(self.id, &changes, derived)));
+        let changes = self.predicted_changes(write, &state)?;
+        let views = SmallVec::from_iter(in_step.filter_map(|registered| registered.view.effects(&changes, derived)));
+        let replaced = changes.iter().map(|change| (change.operation, change.replaced())).collect();
+        (!views.is_empty()).then_some(SourceEffects { source: self.id, replaced, views })
     }
 
     /// What a write does to this shard's keys if it succeeds. `None` if only its evaluation can tell, or if it does nothing.
-    fn predicted_changes<'a>(&self, write: &'a Write, state: &State) -> Option<Vec<PredictedChange<'a>>> {
-        let mut changes: Vec<PredictedChange<'a>> = Vec::new();
+    fn predicted_changes<'a>(&self, write: &'a Write, state: &State) -> Option<PredictedChanges<'a>> {
+        let mut changes = PredictedChanges::new();
         let mut bytes = 0;
         for (number, operation) in write.operations.iter().enumerate().filter(|(_, it)| state.owns(&it.key)) {
-            let key = &operation.key[..];
+            let key = &operation.key;
             let after = match &operation.action {
                 Action::Delete => None,
                 Action::Put { ttl_ms: Some(_), .. } => return None,
@@ -178,15 +178,21 @@ impl Shard {
     }
 }
 
+type PredictedChanges<'a> = SmallVec<PredictedChange<'a>, 2>;
+
 /// What one operation will probably do to its row.
 struct PredictedChange<'a> {
     operation: usize,
-    key: &'a [u8],
+    key: &'a Bytes,
     before: Option<Version>,
     after: Option<&'a [u8]>,
 }
 
 impl PredictedChange<'_> {
+    fn replaced(&self) -> Timestamp {
+        self.before.as_ref().map_or(Timestamp::ZERO, |before| before.timestamp)
+    }
+
     fn old_document(&self) -> Option<&[u8]> {
         self.before.as_ref()?.value.as_deref()
     }
@@ -194,16 +200,20 @@ impl PredictedChange<'_> {
 
 impl AttachedView {
     /// `None` if the worker must deliver these changes: it reports bad documents, and reaches all shards of the view.
-    fn effects(&self, source: ShardId, changes: &[PredictedChange<'_>], derived: &mut usize) -> Option<ViewEffects> {
+    fn effects(&self, changes: &[PredictedChange<'_>], derived: &mut usize) -> Option<ViewEffects<Vec<Effect>>> {
         let mut effects = Vec::new();
         for change in changes {
-            let key = self.layout.decode(change.key).ok()?;
+            let key = self.layout.decode_shared(change.key).ok()?;
             let projected = self.projector.effects(0, &key, change.old_document(), change.after);
             *derived += projected.effects.iter().map(Effect::bytes).sum::<usize>();
             if projected.bad.is_some() || *derived > EFFECT_BYTES_MAX {
                 return None;
             }
-            effects.extend(projected.effects);
+            if effects.is_empty() {
+                effects = projected.effects;
+            } else {
+                effects.extend(projected.effects);
+            }
         }
         if changes.len() > 1 {
             effects = coalesce(effects);
@@ -219,14 +229,13 @@ impl AttachedView {
         }
 
         let document = changes.first().and_then(|change| leave_out_document(&mut effects, change));
-        let effects = effects.iter().map(Effect::encode).collect();
         let AttachedView { id: view, epoch, recovery_ms, .. } = *self;
-        Some(ViewEffects { view, source, epoch, recovery_ms, target, effects, document })
+        Some(ViewEffects { view, epoch, recovery_ms, target, document, effects })
     }
 }
 
 /// Empties the values that equal the new document of a change. Returns its operation, if there were any.
-fn leave_out_document(effects: &mut [Effect], change: &PredictedChange<'_>) -> Option<u32> {
+fn leave_out_document(effects: &mut [Effect], change: &PredictedChange<'_>) -> Option<usize> {
     // An empty value of the view's own would be taken for the document.
     let is_empty = |effect: &Effect| matches!(&effect.change, RowChange::Put { value, .. } if value.is_empty());
     let document = change.after.filter(|_| !effects.iter().any(is_empty))?;
@@ -237,14 +246,14 @@ fn leave_out_document(effects: &mut [Effect], change: &PredictedChange<'_>) -> O
             && *value == document
         {
             value.clear();
-            operation = Some(change.operation as u32);
+            operation = Some(change.operation);
         }
     }
     operation
 }
 
 /// The effects of a write whose keys lie in these guests of one carrier. `None` if the workers must deliver all of them.
-pub async fn attach_effects(shards: &[&Shard], write: &Write, deadline: Instant) -> Option<Box<AttachedEffects>> {
+pub async fn attach_effects(shards: &[&Shard], write: &Write, deadline: Instant) -> Option<AttachedEffects> {
     if write.operations.len() > OPERATIONS_MAX {
         return None;
     }
@@ -254,8 +263,7 @@ pub async fn attach_effects(shards: &[&Shard], write: &Write, deadline: Instant)
         }
     }
 
-    let mut attached = AttachedEffects::default();
     let mut derived = 0;
-    shards.iter().for_each(|shard| shard.add_effects(write, &mut attached, &mut derived));
-    (!attached.views.is_empty()).then(|| Box::new(attached))
+    let sources: SmallVec<_, 1> = shards.iter().filter_map(|shard| shard.effects_of(write, &mut derived)).collect();
+    AttachedEffects::of(&sources)
 }

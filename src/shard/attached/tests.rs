@@ -11,7 +11,7 @@ use trivet_projection::{Definition, Effect, Projector};
 use trivet_storage::mvcc::ScanLimits;
 use trivet_storage::prefetch::BatchReader;
 
-use super::effects::{AttachedEffects, ViewEffects};
+use super::effects::{AttachedEffects, SourceEffects, ViewEffects};
 use crate::State;
 use crate::carrier::tests::{JOINED, NOW_MS, Node, layout};
 use crate::changes::marks::MarkCommand;
@@ -106,14 +106,9 @@ impl Shop {
         self.history.range(..=version).next_back().unwrap().1
     }
 
-    fn effects(&self, key: u8, before: Option<Order>, after: Option<Order>) -> Vec<Bytes> {
+    fn effects(&self, key: u8, before: Option<Order>, after: Option<Order>) -> Vec<Effect> {
         let [before, after] = [before, after].map(|order| order.map(document));
-        self.projector
-            .effects(0, &[key], before.as_deref(), after.as_deref())
-            .effects
-            .iter()
-            .map(Effect::encode)
-            .collect()
+        self.projector.effects(0, &[key], before.as_deref(), after.as_deref()).effects
     }
 
     fn apply(&mut self, shard: u32, commands: Vec<Command>) -> Vec<(bool, Timestamp)> {
@@ -133,28 +128,23 @@ impl Shop {
         let (before, replaced) = self.orders_at(Timestamp::MAX).get(&change.key).copied().unzip();
         let effects = self.effects(change.key, before, change.order);
         let target = (!effects.is_empty()).then_some(ShardId(VIEW.into()));
-        let source = ShardId(SOURCE.into());
-        let views = vec![ViewEffects {
-            view: TableId(VIEW),
-            source,
-            epoch: JOINED,
-            recovery_ms: 0,
-            target,
-            effects,
-            document: None,
-        }];
-        let attached = AttachedEffects { replaced: vec![replaced.unwrap_or_default().0], views };
+        let views =
+            [ViewEffects { view: TableId(VIEW), epoch: JOINED, recovery_ms: 0, target, effects, document: None }]
+                .into();
+        let replaced = [(0, replaced.unwrap_or_default())].into();
+        let attached = AttachedEffects::of(&[SourceEffects { source: ShardId(SOURCE.into()), replaced, views }]);
 
         let joint = TransactionStep::Joint { others: Vec::new(), now: Timestamp::from_millis(NOW_MS) };
         let step = change.is_joint.then(|| Box::new(joint));
-        Command { write, step, attached: change.has_effects.then(|| Box::new(attached)), ..Command::default() }
+        Command { write, step, attached: attached.filter(|_| change.has_effects), ..Command::default() }
     }
 
     /// Sends the view all changes after a position, and returns whether it has taken them.
     fn deliver(&mut self, from: Timestamp) -> bool {
         let to = self.state(SOURCE).last_timestamp;
         let order = |at, key| self.orders_at(at).get(&key).map(|(order, _)| *order);
-        let effects = (0..5).flat_map(|key| self.effects(key, order(from, key), order(to, key))).collect();
+        let effects =
+            (0..5).flat_map(|key| self.effects(key, order(from, key), order(to, key))).map(|it| it.encode()).collect();
 
         let bounds = |table| KeyRange::from(layout(table).table_range()).bounds();
         let (from, to) = (Position::after(from), Position::after(to));

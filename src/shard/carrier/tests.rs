@@ -316,6 +316,32 @@ fn piece_of(shard: u32, operations: Vec<Operation>, step: Option<TransactionStep
     Piece { shard: ShardId(shard.into()), epoch: JOINED, proposal }
 }
 
+#[test]
+fn a_version_carries_the_outcome_of_a_joint_transaction_only_if_its_command_allows_that() {
+    for carries_outcome in [true, false] {
+        let action = Action::Put { value: "1".into(), ttl_ms: None };
+        let put = |shard| Operation { key: layout(shard).encode(b"n"), action: action.clone() };
+        let step = TransactionStep::Joint { others: vec![ShardId(2)], now: Timestamp::from_millis(NOW_MS) };
+        let mut piece = piece_of(1, vec![put(1), put(2)], Some(step));
+        piece.proposal.versions_carry_outcomes = true;
+
+        let request = RequestId { client: 1, sequence: 1, issued_ms: NOW_MS };
+        let command = &mut piece.proposal.commands[0];
+        command.write.request = Some(request);
+        command.settings.carries_outcome = carries_outcome;
+        let joint = Proposal { pieces: vec![piece], ..Proposal::default() };
+
+        let mut node = Node::with_guests();
+        let first = node.apply(&joint);
+        let record = node.engine.get(Family::Data, &side::outcome(&put(1).key, &request), Tier::Disk).unwrap();
+        assert_eq!(matches!(record, Lookup::Missing), carries_outcome);
+
+        node.restart();
+        assert_eq!(node.apply(&joint), first);
+        assert_eq!(stored_versions(&node).len(), 2);
+    }
+}
+
 /// The key and the checksum of each stored version of the guests 1 and 2.
 fn stored_versions(node: &Node) -> Vec<(Vec<u8>, u32)> {
     let mut cursor = node.engine.cursor(Family::Data, &layout(1).table_range().0, &layout(2).table_range().1);

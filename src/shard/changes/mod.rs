@@ -40,6 +40,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use smallvec::SmallVec;
 use trivet_base::keyspace::{prefix_end, version};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, timeout_at};
@@ -327,7 +328,7 @@ fn page_of(commands: &[Arc<AppliedChanges>], more: bool, newest: Timestamp, requ
     let mut bytes = 0;
     for command in commands {
         let in_range = |(key, _): &&(Bytes, Version)| *key >= request.start && *key < request.end;
-        let mut versions: Vec<_> = command.versions.iter().filter(in_range).collect();
+        let mut versions: SmallVec<_, 4> = command.versions.iter().filter(in_range).collect();
         versions.sort_by(|(one, _), (other, _)| other.cmp(one));
 
         for (key, version) in versions {

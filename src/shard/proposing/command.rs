@@ -54,7 +54,7 @@ pub struct Command {
     pub delivered: Option<Box<MarkCommand>>,
     /// The effects of `write` on local views. They are no part of the fingerprint.
     #[doc(hidden)]
-    pub attached: Option<Box<AttachedEffects>>,
+    pub attached: Option<AttachedEffects>,
 }
 
 /// Settings on which the effect of a write depends. They travel in the log, so all replicas use the same. They are no
@@ -71,6 +71,8 @@ pub struct WriteSettings {
     /// Whether the write has limits on its work: the shard may defer it, its rollbacks have a limit,
     /// and they may name version 0 however much history is trimmed.
     pub limits_work: bool,
+    /// Whether a version may carry the outcome of the write even if that is more than a single put.
+    pub carries_outcome: bool,
 }
 
 impl WriteSettings {
@@ -125,7 +127,8 @@ impl Command {
             round: self.round.as_ref().map(|command| Box::new(command.to_log())),
             owner: self.owner.as_ref().map(|command| Box::new(command.to_log())),
             delivered: self.delivered.as_ref().map(|command| Box::new(command.to_log())),
-            attached: self.attached.as_ref().map(|attached| Box::new(attached.to_log())),
+            attached: self.attached.as_ref().map(AttachedEffects::to_log).unwrap_or_default(),
+            carries_outcome: self.settings.carries_outcome,
             feed: self.feed.as_ref().map(|command| Box::new(command.to_log())),
         }
     }
@@ -149,13 +152,14 @@ impl Command {
                 default_ttls: command.default_ttls.iter().map(|ttl| (TableId(ttl.table), ttl.ttl_ms)).collect(),
                 unfed_at: command.unfed_at.map(Timestamp),
                 limits_work: command.limits_work,
+                carries_outcome: command.carries_outcome,
             },
             step: command.step.map(|step| TransactionStep::from_log(*step).map(Box::new)).transpose()?,
             fence: Timestamp(command.fence),
             round: command.round.map(|command| RoundCommand::from_log(*command).map(Box::new)).transpose()?,
             owner: command.owner.map(|command| OwnerCommand::from_log(*command).map(Box::new)).transpose()?,
             delivered: command.delivered.map(|command| Box::new(MarkCommand::from_log(*command))),
-            attached: command.attached.map(|attached| Box::new(AttachedEffects::from_log(*attached))),
+            attached: AttachedEffects::from_log(command.attached),
             feed: command.feed.map(|command| FeedCommand::from_log(*command).map(Box::new)).transpose()?,
             view: command.upkeep.map(|command| ViewCommand::from_log(*command)).transpose()?,
         })
@@ -217,7 +221,7 @@ impl Command {
         let view = self.view.as_ref().map_or(0, ViewCommand::bytes);
         conditions.chain(operations).chain(keys.iter().map(Bytes::len)).map(|bytes| bytes + 8).sum::<usize>()
             + view
-            + self.attached.as_deref().map_or(0, AttachedEffects::bytes)
+            + self.attached.as_ref().map_or(0, AttachedEffects::bytes)
             + self.round.as_deref().map_or(0, RoundCommand::bytes)
             + self.feed.as_deref().map_or(0, FeedCommand::bytes)
             + self.owner.as_deref().map_or(0, |command| command.to_log().encoded_len())

@@ -38,7 +38,7 @@ impl Line {
         clock: &Clock,
     ) -> Line {
         let (queue, queued) = mpsc::channel(proposer::LINE_COMMANDS_MAX);
-        spawn(proposer::run(group.clone(), writer.clone(), clock.clone(), queued));
+        spawn(proposer::run(group.clone(), owner.clone(), writer.clone(), clock.clone(), queued));
 
         let (gate, waiting) = mpsc::channel(gate::QUEUE_READS_MAX);
         let proofs = Arc::new(AgeProofs::default());

@@ -20,8 +20,7 @@ pub struct Proposal {
     pub checksum: Option<u64>,
     /// All later versions must get timestamps after this one.
     pub passed: Option<Timestamp>,
-    /// Whether the version that a single put writes may also store the outcome of its request, so that no separate
-    /// record is needed.
+    /// Whether a version may also store the outcome of its request, so that no separate record is needed.
     pub versions_carry_outcomes: bool,
     /// Split the shard: give the right part of its range to a child.
     pub split: Option<Split>,
@@ -39,6 +38,8 @@ pub struct Proposal {
     pub retire: bool,
     /// From now on, keep expired values until they are deleted (`changes::expired`).
     pub keep_expired: bool,
+    /// The index of an earlier entry that has found only new keys on the leader (`applying::new_keys`), or 0.
+    pub new_keys_at: u64,
 }
 
 /// The part of a carrier's entry that concerns one guest.
@@ -308,6 +309,7 @@ impl Proposal {
             pieces: self.pieces.iter().map(Piece::to_log).collect(),
             exchange: self.exchange.as_ref().map(Exchange::to_log),
             retire: self.retire,
+            new_keys_at: self.new_keys_at,
         }
     }
 
@@ -334,6 +336,7 @@ impl Proposal {
             pieces: convert(proposal.pieces, Piece::from_log)?,
             exchange: proposal.exchange.map(Exchange::from_log),
             retire: proposal.retire,
+            new_keys_at: proposal.new_keys_at,
         })
     }
 }

@@ -176,8 +176,14 @@ pub enum PendingKind {
     Empty,
 }
 
-/// Proposes the queued commands until the last sender of the queue is dropped.
-pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc::Receiver<PendingEntry>) {
+/// Proposes the queued commands until the last sender of the queue is dropped. `owner` is the state of the group's own shard.
+pub async fn run(
+    group: Group,
+    owner: Arc<SharedState>,
+    writer: LogWriter,
+    clock: Clock,
+    mut queue: mpsc::Receiver<PendingEntry>,
+) {
     let mut waiting = ProposerQueues::default();
     let histograms = ProposalHistograms::look_up();
     let mut has_one_writer = false;
@@ -211,6 +217,8 @@ pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc:
             writer.note_crowd(answers.len());
         }
 
+        proposal.new_keys_at = owner.new_keys_at.swap(0, Ordering::Relaxed);
+
         // Every node follows the catalog through its own replica.
         let is_routine = group.shard() != ShardId::SYSTEM && has_only_plain_writes(&proposal);
 
@@ -242,7 +250,7 @@ fn has_only_plain_writes(proposal: &log::Proposal) -> bool {
         return proposal.pieces.iter().all(|piece| piece.proposal.as_ref().is_some_and(has_only_plain_writes));
     }
 
-    let is_plain = |it: &log::Command| !it.operations.is_empty() && it.step.is_none() && it.attached.is_none();
+    let is_plain = |it: &log::Command| !it.operations.is_empty() && it.step.is_none() && it.attached.is_empty();
     !proposal.commands.is_empty() && proposal.commands.iter().all(is_plain)
 }
 
@@ -626,7 +634,7 @@ mod tests {
         assert!(is_plain_with(&|| PendingKind::Command(put())));
         assert!(!is_plain_with(&|| PendingKind::Command(log::Command { step: Some(Box::default()), ..put() })));
         assert!(!is_plain_with(&|| PendingKind::Command(log::Command { fence: 1, ..log::Command::default() })));
-        assert!(!is_plain_with(&|| PendingKind::Command(log::Command { attached: Some(Box::default()), ..put() })));
+        assert!(!is_plain_with(&|| PendingKind::Command(log::Command { attached: "effects".into(), ..put() })));
         assert!(!is_plain_with(&|| PendingKind::Checksum(1)));
     }
 }

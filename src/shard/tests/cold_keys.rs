@@ -17,7 +17,7 @@ fn plan(commands: &[Command], missed: &str) -> Vec<PlannedRead> {
         Piece { shard: ShardId(shard), epoch: Epoch(1), proposal }
     };
     let proposal = Proposal { pieces: commands.iter().zip(1_u64..).map(piece).collect(), ..Proposal::default() };
-    planned_reads(&[Entry { index: 1, payload: Some(proposal.encode()), members_at: 0 }], &encoded(missed))
+    planned_reads(&[Entry { index: 1, payload: Some(proposal.encode()), members_at: 0 }], None, &encoded(missed))
 }
 
 #[tokio::test]

@@ -106,7 +106,7 @@ fn a_storage_batch_ends_when_its_short_entries_have_large_effects() {
     let payload = entry([on_each([0], &Action::Rollback { to: fill(&mut replica, 1) })], false).encode();
     let entries: Vec<_> =
         (2..100).map(|index| Entry { index, payload: Some(payload.clone()), members_at: 0 }).collect();
-    let applied = replica.machine.apply_some(&entries, &|count| count.to_string().into()).unwrap().len();
+    let applied = replica.machine.apply_some(&entries, None, &|count| count.to_string().into()).unwrap().len();
     assert!(applied > 1 && applied * VALUE_BYTES < BATCH_WORK_BYTES_MAX, "{applied}");
     replica.reopen();
     assert_eq!(replica.machine.mark(), Some(applied.to_string().into()));

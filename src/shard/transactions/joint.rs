@@ -13,8 +13,9 @@ use trivet_storage as storage;
 use super::steps::check_clocks;
 use crate::applying::evaluate::evaluate;
 use crate::applying::ledger::{ApplyBatch, Ledger};
-use crate::applying::outcomes::{OutcomeRecord, Verdict};
+use crate::applying::outcomes::{OutcomeRecord, Verdict, carried_origin};
 use crate::proposing::command::Command;
+use crate::proposing::proposal::Proposal;
 
 /// Maximum number of tables that [`Joints`] tells apart.
 const TABLES_MAX: usize = 4_096;
@@ -69,7 +70,7 @@ impl Ledger {
         &mut self,
         command: &Command,
         (others, now): (&[ShardId], Timestamp),
-        stamped: Timestamp,
+        proposal: &Proposal,
         neighbours: &mut Neighbours<'_>,
         work: &mut ApplyBatch<'_>,
     ) -> storage::Result<Verdict> {
@@ -103,14 +104,16 @@ impl Ledger {
         }
 
         // The version lies after the last timestamp of every guest, so all of them can take the same one.
-        let version = stamped.max(newest.next());
+        let version = proposal.stamped.max(newest.next());
         let horizon = |key: &[u8]| owner(&all, key).map_or(Timestamp::ZERO, |at| all[at].state.horizon);
         let evaluated = evaluate(write, &command.settings, version, &horizon, &mut work.scratch)?;
+        let mut own = evaluated.versions;
         let mut shares: ByGuest<_> = all.iter().map(|_| Vec::new()).collect();
-        for (key, written) in evaluated.versions {
+        for (key, written) in own.extract_if(.., |(key, _)| !all[0].state.owns(key)) {
             let at = owner(&all, &key).expect("each key of the write has an owner");
             shares[at].push((key, written));
         }
+        shares[0] = own;
 
         // Check every guest, so that one repeat requests all missing permits.
         let mut permitted = Ok(());
@@ -121,6 +124,11 @@ impl Ledger {
             return Ok(Err(refusal));
         }
 
+        // The owner of the first key stores the outcome, as the coordinator of two phases does.
+        let record = OutcomeRecord { fingerprint, decided: version, verdict: evaluated.verdict.clone() };
+        let origin =
+            carried_origin(command, proposal, &record, &shares[0]).filter(|_| command.settings.carries_outcome);
+
         let mut attached = SmallVec::new();
         for (number, (ledger, mut versions)) in all.iter_mut().zip(shares).enumerate() {
             neighbours.touched.extend(ledger.open().then_some(ledger.shard));
@@ -130,14 +138,12 @@ impl Ledger {
             let is_torn = number > 0 && planted::is(Bug::TornJoint);
             let at = ledger.advance(if is_torn { Timestamp::from_millis(version.millis() + 50) } else { version });
             versions.iter_mut().for_each(|(_, written)| written.timestamp = at);
-            ledger.store_versions(at, versions, None, work)?;
+            ledger.store_versions(at, versions, origin.as_ref().filter(|_| number == 0), work)?;
         }
         work.created.extend(evaluated.created_key);
 
-        // The owner of the first key stores the outcome, as the coordinator of two phases does.
-        let record = OutcomeRecord { fingerprint, decided: version, verdict: evaluated.verdict.clone() };
         drop(all);
-        self.store_outcome(anchor, write.request, record, false, work)?;
+        self.store_outcome(anchor, write.request, record, origin.is_some(), work)?;
         self.apply_attached((write, &attached), version, neighbours, work)?;
         Ok(evaluated.verdict)
     }

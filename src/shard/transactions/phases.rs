@@ -81,8 +81,7 @@ impl Ledger {
         let mut effects: BTreeMap<&Bytes, Effect> =
             write.conditions.iter().map(|condition| (&condition.key, tested.clone())).collect();
         effects.extend(write.operations.iter().map(|operation| (&operation.key, Effect::Exclusive)));
-        for (key, version) in &evaluated.versions {
-            let has_new_ttl = evaluated.new_ttls.contains(key);
+        for ((key, version), &has_new_ttl) in evaluated.versions.iter().zip(&evaluated.new_ttls) {
             effects.insert(key, Effect::Write { version: version.clone(), has_new_ttl });
         }
 
