@@ -512,13 +512,7 @@ fn decoding_refuses_view_row_changes_that_are_too_large() {
 fn changes_to_the_same_view_row_are_combined() {
     let group = |label: &str, count| Effect {
         tag: Bytes::from_static(b"7"),
-        change: RowChange::Group {
-            group: Bytes::new(),
-            label: label.into(),
-            told: [].into(),
-            count,
-            sums: Vec::new(),
-        },
+        change: RowChange::Group { group: Bytes::new(), label: label.into(), told: [].into(), count, sums: Vec::new() },
     };
     let row = |change| Effect { tag: Bytes::from_static(b"7"), change };
     let put = |value| row(RowChange::Put { rest: Bytes::from_static(b"/a"), value: Bytes::from_static(value) });

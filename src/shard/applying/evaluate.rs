@@ -479,7 +479,7 @@ mod tests {
             (Some("1"), vec![Action::Expire { ttl_ms: None }, Action::Replace { value: "2".into() }], None, false),
         ] {
             let evaluated = after(before, &settings, actions.clone());
-            let found = (evaluated.versions[0].1.expires_ms, !evaluated.new_ttls.is_empty());
+            let found = (evaluated.versions[0].1.expires_ms, evaluated.new_ttls[0]);
             assert_eq!(found, (expires_ms, is_new), "{actions:?}");
         }
     }

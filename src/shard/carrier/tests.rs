@@ -325,7 +325,7 @@ fn a_version_carries_the_outcome_of_a_joint_transaction_only_if_its_command_allo
         let mut piece = piece_of(1, vec![put(1), put(2)], Some(step));
         piece.proposal.versions_carry_outcomes = true;
 
-        let request = RequestId { client: 1, sequence: 1, issued_ms: NOW_MS };
+        let request = RequestId { client: 2, sequence: 1, issued_ms: NOW_MS };
         let command = &mut piece.proposal.commands[0];
         command.write.request = Some(request);
         command.settings.carries_outcome = carries_outcome;
@@ -336,9 +336,10 @@ fn a_version_carries_the_outcome_of_a_joint_transaction_only_if_its_command_allo
         let record = node.engine.get(Family::Data, &side::outcome(&put(1).key, &request), Tier::Disk).unwrap();
         assert_eq!(matches!(record, Lookup::Missing), carries_outcome);
 
+        let versions = stored_versions(&node);
         node.restart();
         assert_eq!(node.apply(&joint), first);
-        assert_eq!(stored_versions(&node).len(), 2);
+        assert_eq!(stored_versions(&node), versions);
     }
 }
 
