@@ -14,6 +14,7 @@ use crate::load::connect;
 
 const ATTACHED: &str = "trivet_shard_attached_view_updates_total";
 const WORKER_UPDATES: &str = "trivet_view_intakes_total";
+const SCANNED: &str = "trivet_storage_scan_entries_total";
 const JOBS: u32 = 40;
 
 /// Creates an order, pays it, and finds it in the user's list.
@@ -40,7 +41,8 @@ async fn a_job_takes_two_log_entries_and_two_syncs_and_its_list_waits_for_none()
     cluster.gathered("orders").await;
 
     let entries = "trivet_raft_entries_appended_total";
-    let names = [entries, "trivet_storage_sync_seconds_count", "trivet_allocations_total", ATTACHED, WORKER_UPDATES];
+    let syncs = "trivet_storage_sync_seconds_count";
+    let names = [entries, syncs, "trivet_allocations_total", SCANNED, ATTACHED, WORKER_UPDATES];
     let counts = || join_all(names.map(|name| cluster.metric(1, name)));
     let round = std::cell::Cell::new(0);
 
@@ -56,13 +58,15 @@ async fn a_job_takes_two_log_entries_and_two_syncs_and_its_list_waits_for_none()
 
         // Reading the metrics allocates too.
         let of_job = |at: usize| (after[at] - idle[at] - (idle[at] - before[at])) / f64::from(JOBS);
-        let [entries, syncs, allocations, attached, by_workers] = [0, 1, 2, 3, 4].map(of_job);
-        println!("a job: {entries} entries, {syncs} syncs, {allocations} allocations");
+        let [entries, syncs, allocations, scanned, attached, by_workers] = [0, 1, 2, 3, 4, 5].map(of_job);
+        println!("a job: {entries} entries, {syncs} syncs, {allocations} allocations, {scanned} scanned versions");
+
+        // Without a cached page, each list would visit the versions of up to 20 orders.
         let has_two_entries = (2.0..2.25).contains(&entries) && (2.0..2.25).contains(&syncs);
-        if has_two_entries && allocations < 1_000.0 && (attached, by_workers) == (4.0, 0.0) {
+        if has_two_entries && allocations < 750.0 && scanned < 2.0 && (attached, by_workers) == (4.0, 0.0) {
             return Ok(());
         }
-        Err([entries, syncs, allocations, attached, by_workers])
+        Err([entries, syncs, allocations, scanned, attached, by_workers])
     })
     .await;
 }
