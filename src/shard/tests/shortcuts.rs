@@ -39,20 +39,18 @@ fn check_new_keys() {
         let mut leader = Replica::new();
         let mut proposals = Vec::new();
         let mut answers = Vec::new();
-        let mut applied = 0;
         for ((proposal, ..), (key, is_late)) in log.iter().zip(keys) {
             let mut proposal = proposal.clone();
             proposal.commands.extend(create(&char::from(b'b' + key).to_string()).commands);
 
             // A leader may propose again before it has applied its last entry.
-            for _ in applied..proposals.len().saturating_sub(is_late.into()) {
-                answers.extend(leader.apply(&proposals[applied..=applied]));
-                applied += 1;
+            while answers.len() + usize::from(is_late) < proposals.len() {
+                answers.extend(leader.apply(&proposals[answers.len()..][..1]));
             }
             proposal.new_keys_at = leader.take_new_keys_at();
             proposals.push(proposal);
         }
-        for proposal in &proposals[applied..] {
+        for proposal in &proposals[answers.len()..] {
             answers.extend(leader.apply(std::slice::from_ref(proposal)));
         }
 
