@@ -185,7 +185,8 @@ impl Router {
         Ok(())
     }
 
-    /// Sets how the shard does the work of a command. Plain puts read no stored value, so their log entries omit both flags.
+    /// Sets the flags `limits_work` and `carries_outcome`. Plain puts read no stored value, so they need no limit on their
+    /// work. A single put carries its outcome without the flag.
     fn set_work(&self, Command { write, settings, .. }: &mut Command) {
         let is_put = |operation: &Operation| matches!(operation.action, Action::Put { .. });
         settings.limits_work = !write.conditions.is_empty() || !write.operations.iter().all(is_put);

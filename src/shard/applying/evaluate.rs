@@ -371,7 +371,7 @@ impl CommandEvaluation<'_, '_> {
         among_first.or_else(|| self.by_key.get(key).copied())
     }
 
-    /// Stages a version, and returns its place.
+    /// Stages a version, and returns its index in `versions`.
     fn stage(&mut self, key: &Bytes, version: Version) -> usize {
         if let Some(at) = self.place_of(key) {
             self.versions[at].1 = version;

@@ -4,8 +4,8 @@
 //! of its table files. But the leader applies an entry before its followers do. If none of the tested keys had a stored
 //! version, its next proposal names that entry, and a follower then skips these lookups.
 //!
-//! The leader states a fact about a committed entry. So the statement also holds if its own entry is never committed, and a
-//! replica that misses it gets the same effects from its lookups.
+//! The named entry is already committed, so the hint is true even if the proposal that carries it is never committed. A
+//! replica that misses the hint looks the keys up, and gets the same result.
 
 use bytes::Bytes;
 use prost::Message;

@@ -118,7 +118,8 @@ impl<'a> Scratch<'a> {
         Ok(stored)
     }
 
-    /// Like [`Scratch::newest_with_settled`], for the newest version of a key that a condition tests for absence.
+    /// The newest version of a key that a condition tests for absence, even a settled one. Returns `None` without a lookup
+    /// if the leader has found all such keys of this entry to be new. Otherwise it records the result in `new_keys`.
     pub(crate) fn newest_unless_new(&mut self, key: &Bytes) -> storage::Result<Option<Version>> {
         if self.new_keys == NewKeys::AllOnLeader {
             self.remember(key, None);

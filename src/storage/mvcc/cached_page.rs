@@ -41,7 +41,7 @@ pub struct CachedPage {
     /// The key and the value of each row. In one buffer, they cost a reader few misses of the processor's cache.
     bytes: Bytes,
     rows: Vec<RowPlace>,
-    /// The number of rows that the page keeps when writes add further ones.
+    /// Maximum number of rows. If a write adds one more, the last row is dropped.
     rows_max: usize,
     unread_writes: u32,
 }

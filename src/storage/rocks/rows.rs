@@ -140,7 +140,7 @@ impl RowCache {
         if newest.0 >= from { Ok(Lookup::Found(newest)) } else { read(from) }
     }
 
-    /// Begins the scan of a range. `None` unless it lies in one bucket.
+    /// Looks up the cached page of a range. `None` if the range spans several buckets, because such pages are not cached.
     pub(super) fn find_page(&self, range: (&[u8], &[u8]), at: Timestamp, limits: ScanLimits) -> Option<PageLookup> {
         let bucket = bucket_of(range.0).filter(|bucket| range.1.starts_with(&bucket[..BUCKET_BYTES]))?;
 

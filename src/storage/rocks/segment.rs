@@ -106,7 +106,7 @@ impl Segment {
         }
     }
 
-    /// Takes the pages out of a bucket, which keeps its place in the order of eviction.
+    /// Takes the pages out of a bucket. The empty bucket stays cached, so the cache remembers how often it is used.
     fn take_pages(&mut self, bucket: &[u8]) -> Vec<CachedPage> {
         match self.rows.peek_mut(bucket).as_deref_mut() {
             Some(Contents::Pages(pages)) => std::mem::take(pages),
