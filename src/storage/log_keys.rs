@@ -3,7 +3,7 @@
 //! ```text
 //! Log    group (u64 BE) ‖ index (u64 BE)      one log entry
 //! Raft   'v' ‖ group (u64 BE)                 the vote
-//!        'c' ‖ group                          the committed index, a hint for the next start
+//!        'c' ‖ group                          the committed index, which only earlier releases write
 //!        'p' ‖ group                          the last purged entry, with the state to continue from
 //!        'r' ‖ shard (u64 BE)                 the record of a replica on this node
 //!        'n' ‖ name                           a record of the node itself, such as its identity
@@ -60,7 +60,7 @@ pub fn vote(group: ShardId) -> Bytes {
     raft_key(b'v', group.0)
 }
 
-/// The key of a group's committed index.
+/// The key under which earlier releases store a group's committed index. It is removed with the replica.
 pub fn committed(group: ShardId) -> Bytes {
     raft_key(b'c', group.0)
 }

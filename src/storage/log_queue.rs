@@ -1,5 +1,4 @@
-//! The queue of the log writer: one FIFO for the operations of all groups. The committed indexes of the groups are kept
-//! beside it. They are only hints for the next start, so they can wait longer.
+//! The queue of the log writer: one FIFO for the operations of all groups.
 
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
@@ -21,9 +20,6 @@ pub enum LogChange {
     Append(Vec<(u64, Bytes)>),
     /// Stores the group's vote. Completes when the vote is durable.
     Vote(Bytes),
-    /// Stores the committed index, a hint for the next start. A hint without a `done` callback waits for the next
-    /// batch, which contains only the newest hint of each group.
-    Committed(Bytes),
     /// Drops the entries from this index on. Completes when the truncation is written. A crash may undo the truncation,
     /// but never mixes old and new entries.
     Truncate {
@@ -47,9 +43,7 @@ impl LogChange {
         FRAME
             + match self {
                 LogChange::Append(entries) => entries.iter().map(|(_, entry)| FRAME + entry.len()).sum(),
-                LogChange::Vote(bytes) | LogChange::Committed(bytes) | LogChange::Purge { state: bytes, .. } => {
-                    bytes.len()
-                }
+                LogChange::Vote(bytes) | LogChange::Purge { state: bytes, .. } => bytes.len(),
                 LogChange::Truncate { .. } | LogChange::Barrier => 0,
             }
     }
@@ -92,9 +86,6 @@ pub(super) struct QueuedOp {
 #[derive(Default)]
 pub(super) struct LogQueue {
     pub(super) ops: VecDeque<QueuedOp>,
-    /// The newest committed index of each group, a hint for the next start. The next batch that empties the queue
-    /// writes them.
-    pub(super) hints: HashMap<ShardId, Bytes>,
     pub(super) groups: HashMap<ShardId, Arc<Written>>,
     /// Whether the thread sleeps and must be woken.
     pub(super) asleep: bool,
@@ -107,18 +98,13 @@ pub(super) struct LogQueue {
 
 impl LogQueue {
     /// Takes everything queued, up to [`BATCH_BYTES_MAX`].
-    pub(super) fn take_batch(&mut self) -> (Vec<QueuedOp>, HashMap<ShardId, Bytes>) {
+    pub(super) fn take_batch(&mut self) -> Vec<QueuedOp> {
         let mut bytes = 0;
         let mut count = 0;
         while count < self.ops.len() && bytes < BATCH_BYTES_MAX {
             bytes += self.ops[count].bytes;
             count += 1;
         }
-        let ops = self.ops.drain(..count).collect();
-
-        // A hint may refer to entries queued before it, so hints are written only by a batch that leaves no operation
-        // in the queue.
-        let hints = if self.ops.is_empty() { std::mem::take(&mut self.hints) } else { HashMap::new() };
-        (ops, hints)
+        self.ops.drain(..count).collect()
     }
 }

@@ -13,12 +13,11 @@
 //! are unknown, so nothing more may be acknowledged. Back-pressure is not applied here, because it would stop
 //! heartbeats. The component that admits proposals applies it, by checking [`LogWriter::queue_bytes`].
 
-use std::collections::HashMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use bytes::{Bytes, BytesMut};
+use bytes::BytesMut;
 use parking_lot::{Condvar, Mutex, MutexGuard};
 use tokio::sync::Notify;
 use trivet_base::runtime::planted::{self, Bug};
@@ -143,15 +142,6 @@ impl LogWriter {
             return refuse(op);
         }
 
-        // A hint that no caller waits for needs no batch of its own, so it does not wake the thread.
-        let op = match op {
-            LogOp { change: LogChange::Committed(hint), done: None, .. } => {
-                queue.hints.insert(group, hint);
-                return;
-            }
-            op => op,
-        };
-
         let written = match queue.groups.get(&group) {
             Some(written) => written.clone(),
             None => {
@@ -206,9 +196,7 @@ impl LogWriter {
 
     /// Removes the state of a group that has left this node. Call it after the group's last operation is done.
     pub fn forget(&self, group: ShardId) {
-        let mut queue = self.shared.queue.lock();
-        queue.groups.remove(&group);
-        queue.hints.remove(&group);
+        self.shared.queue.lock().groups.remove(&group);
     }
 
     /// Bytes queued but not written yet. The component that admits proposals uses this number for back-pressure.
@@ -277,8 +265,8 @@ impl WriterThread {
     fn run(self) {
         let alarm = PanicAlarm(&self);
         let mut pace = BatchPacer::new(self.clock.now());
-        while let Some((ops, hints)) = self.take(&mut pace) {
-            if let Err((error, ops)) = self.process(ops, hints) {
+        while let Some(ops) = self.take(&mut pace) {
+            if let Err((error, ops)) = self.process(ops) {
                 (self.fatal)(&error);
                 self.close(ops, &error);
                 break;
@@ -301,22 +289,20 @@ impl WriterThread {
                 } else {
                     queue.asleep = false;
                 }
-                // Commit hints alone start no batch, except at shutdown, when no later batch could carry them.
                 match idle {
                     false => Some(queue.take_batch()),
-                    true if !queue.stopping => None,
-                    true if queue.hints.is_empty() => break,
-                    true => Some(queue.take_batch()),
+                    true if queue.stopping => break,
+                    true => None,
                 }
             };
-            let Some((ops, hints)) = taken else {
+            let Some(ops) = taken else {
                 self.shared.woken.notified().await;
                 continue;
             };
 
             self.shared.begin_batch(self.clock.now());
             simulation::disk_writes().await;
-            let written = match self.write(ops, hints) {
+            let written = match self.write(ops) {
                 Ok(written) => written,
                 Err((error, ops)) => return self.close(ops, &error),
             };
@@ -332,14 +318,11 @@ impl WriterThread {
 
     /// Takes everything queued, up to the limit. `None` when the writer must stop and nothing is left, or when the
     /// store is broken.
-    fn take(&self, pace: &mut BatchPacer) -> Option<(Vec<QueuedOp>, HashMap<ShardId, Bytes>)> {
+    fn take(&self, pace: &mut BatchPacer) -> Option<Vec<QueuedOp>> {
         let mut queue = self.shared.queue.lock();
         while queue.ops.is_empty() {
             if queue.stopping {
-                if queue.hints.is_empty() {
-                    return None;
-                }
-                break;
+                return None;
             }
             self.shared.fall_asleep(&mut queue);
             let is_idle = self.shared.wake.wait_for(&mut queue, IDLE_CHECK_EVERY).timed_out();
@@ -355,10 +338,10 @@ impl WriterThread {
         }
 
         self.wait_for_busy_groups(&mut queue, pace);
-        let (ops, hints) = queue.take_batch();
+        let ops = queue.take_batch();
         drop(queue);
         pace.took(ops.iter().map(|queued| queued.op.group), self.clock.now(), &self.shared.writes_per_append);
-        Some((ops, hints))
+        Some(ops)
     }
 
     /// Under load, delays the next batch for a moment, so that the other busy groups share its sync.
@@ -380,9 +363,9 @@ impl WriterThread {
         queue.awaited.clear();
     }
 
-    fn process(&self, ops: Vec<QueuedOp>, hints: HashMap<ShardId, Bytes>) -> Result<(), (Error, Vec<QueuedOp>)> {
+    fn process(&self, ops: Vec<QueuedOp>) -> Result<(), (Error, Vec<QueuedOp>)> {
         self.shared.begin_batch(self.clock.now());
-        let written = self.write(ops, hints)?;
+        let written = self.write(ops)?;
         self.finish(written)?;
 
         // Under this lock, so that `slow_within` counts the batch exactly once.
@@ -394,18 +377,14 @@ impl WriterThread {
     }
 
     /// Writes a batch. Afterwards readers see its changes, but they are not durable yet.
-    fn write(
-        &self,
-        ops: Vec<QueuedOp>,
-        hints: HashMap<ShardId, Bytes>,
-    ) -> Result<WrittenBatch, (Error, Vec<QueuedOp>)> {
+    fn write(&self, ops: Vec<QueuedOp>) -> Result<WrittenBatch, (Error, Vec<QueuedOp>)> {
         let bytes: usize = ops.iter().map(|queued| queued.bytes).sum();
         let needs_sync = ops.iter().any(|queued| queued.op.change.needs_sync());
         self.metrics.batch_operations.record(ops.len() as f64);
         self.metrics.batch_bytes.record(bytes as f64);
 
         let begun = self.clock.now();
-        if let Err(error) = self.shared.engine.write(combine_into_batch(&ops, hints)) {
+        if let Err(error) = self.shared.engine.write(combine_into_batch(&ops)) {
             return Err((error, ops));
         }
         let left = self.shared.bytes.fetch_sub(bytes, Ordering::Relaxed) - bytes;
@@ -443,7 +422,6 @@ impl WriterThread {
         let left = {
             let mut queue = self.shared.queue.lock();
             queue.closed = true;
-            queue.hints.clear();
             std::mem::take(&mut queue.ops)
         };
         self.shared.bytes.store(0, Ordering::Relaxed);
@@ -498,7 +476,7 @@ impl Drop for PanicAlarm<'_> {
 }
 
 /// Combines the operations into one batch, in order. The values are shared, not copied.
-fn combine_into_batch(ops: &[QueuedOp], hints: HashMap<ShardId, Bytes>) -> Batch {
+fn combine_into_batch(ops: &[QueuedOp]) -> Batch {
     let entries: usize = ops
         .iter()
         .map(|queued| match &queued.op.change {
@@ -506,7 +484,7 @@ fn combine_into_batch(ops: &[QueuedOp], hints: HashMap<ShardId, Bytes>) -> Batch
             _ => 1,
         })
         .sum();
-    let mut batch = Batch { changes: Vec::with_capacity(entries + hints.len()) };
+    let mut batch = Batch { changes: Vec::with_capacity(entries) };
 
     // All entry keys share one allocation.
     let mut keys = BytesMut::with_capacity(entries * log_keys::ENTRY_BYTES);
@@ -519,7 +497,6 @@ fn combine_into_batch(ops: &[QueuedOp], hints: HashMap<ShardId, Bytes>) -> Batch
                 }
             }
             LogChange::Vote(vote) => batch.put(Family::Raft, log_keys::vote(op.group), vote.clone()),
-            LogChange::Committed(hint) => batch.put(Family::Raft, log_keys::committed(op.group), hint.clone()),
             LogChange::Truncate { from } => {
                 let (start, end) = log_keys::entries_range(op.group, *from, u64::MAX);
                 batch.delete_range(Family::Log, start, end);
@@ -531,10 +508,6 @@ fn combine_into_batch(ops: &[QueuedOp], hints: HashMap<ShardId, Bytes>) -> Batch
             }
             LogChange::Barrier => {}
         }
-    }
-
-    for (group, hint) in hints {
-        batch.put(Family::Raft, log_keys::committed(group), hint);
     }
     batch
 }

@@ -65,7 +65,7 @@ impl Written {
                 self.index.fetch_min(submitted.last, Ordering::AcqRel);
             }
             LogChange::Purge { upto, .. } => submitted.last = submitted.last.max(*upto),
-            LogChange::Vote(_) | LogChange::Committed(_) | LogChange::Barrier => {}
+            LogChange::Vote(_) | LogChange::Barrier => {}
         }
         (submitted.generation, submitted.last)
     }

@@ -341,28 +341,15 @@ async fn waiting_for_a_log_entry_ends_once_the_entry_is_written() {
 }
 
 #[test]
-fn commit_index_updates_wait_for_the_next_log_batch_and_need_no_sync() {
+fn a_purge_needs_no_sync() {
     let engine = Gated::new(usize::MAX / 2);
     let writer = LogWriter::start_with(engine.clone(), no_fatality()).unwrap();
     let (mut asker, answers) = Asker::new(&writer);
-    let hint = |text: &'static str| LogChange::Committed(Bytes::from_static(text.as_bytes()));
-    let stored = || found(engine.get(Family::Raft, &log_keys::committed(ShardId(1)), Tier::Disk).unwrap());
-    for text in ["1", "2", "3"] {
-        writer.submit(LogOp { group: ShardId(1), change: hint(text), done: None });
-    }
-    assert_eq!(engine.writes.load(Ordering::SeqCst), 0);
     asker.ask(2, append(1..=1, "x"));
     answers.recv().unwrap().1.unwrap();
-    assert_eq!(stored().unwrap(), b"3"[..], "only the newest, with the next batch");
-    asker.ask(1, hint("4"));
-    answers.recv().unwrap().1.unwrap();
-    assert_eq!(stored().unwrap(), b"4"[..], "one that somebody waits for is written at once");
     asker.ask(1, LogChange::Purge { upto: 1, state: Bytes::new() });
     answers.recv().unwrap().1.unwrap();
-    assert_eq!(engine.syncs.load(Ordering::SeqCst), 1, "neither needs a sync");
-    writer.submit(LogOp { group: ShardId(1), change: hint("5"), done: None });
-    writer.stop();
-    assert_eq!(stored().unwrap(), b"5"[..], "and none is forgotten at the end");
+    assert_eq!(engine.syncs.load(Ordering::SeqCst), 1, "only the append needs a sync");
 }
 
 #[test]
