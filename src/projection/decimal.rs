@@ -37,6 +37,10 @@ impl Decimal {
     /// Parses a JSON number and rounds it to the nearest decimal, halves away from zero. `None` if it is not a number,
     /// or has more than [`WHOLE_DIGITS_MAX`] digits before the point.
     pub fn nearest(text: &str) -> Option<Decimal> {
+        if let Some(count) = Decimal::of_count(text) {
+            return Some(count);
+        }
+
         let (number, _) = Digits::read(text)?;
         if number.point > WHOLE_DIGITS_MAX as i64 {
             return None;
@@ -50,9 +54,8 @@ impl Decimal {
 
     /// Parses a total. It can be larger than a single number.
     pub fn parse_total(text: &str) -> Option<Decimal> {
-        // Most totals are counts.
-        if let Some(count) = text.parse::<u64>().ok().filter(|_| !text.starts_with('+')) {
-            return Some(count.into());
+        if let Some(count) = Decimal::of_count(text) {
+            return Some(count);
         }
 
         let number = Digits::parse(text)?;
@@ -62,6 +65,11 @@ impl Decimal {
         }
         let magnitude = number.magnitude();
         Some(if number.negative { magnitude.negated() } else { magnitude })
+    }
+
+    /// Parses a whole number of 64 bits without a sign. Most numbers are such counts.
+    fn of_count(text: &str) -> Option<Decimal> {
+        text.parse::<u64>().ok().filter(|_| !text.starts_with('+')).map(Decimal::from)
     }
 
     /// The exact sum, which does not depend on the order of the additions.

@@ -26,6 +26,11 @@ pub fn sort_text(text: &str) -> Option<String> {
 
 /// Like [`sort_text`]. Without `gives_sql_results`, a day sorts before its midnight, and a minute before its first second.
 pub(crate) fn sort_text_of(text: &str, gives_sql_results: bool) -> Option<String> {
+    // Each form begins with a number, which may have a sign.
+    if !text.bytes().take(2).any(|byte| byte.is_ascii_digit()) {
+        return None;
+    }
+
     let time = TimeText::parse(text).and_then(TimeText::in_utc);
     let sorted =
         time.map(of_time).or_else(|| of_duration(text)).or_else(|| of_zoned_clock(text)).or_else(|| of_prefix(text));

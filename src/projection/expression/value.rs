@@ -3,7 +3,7 @@
 use std::borrow::{Borrow, Cow};
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
+use std::fmt::{NumBuffer, Write as _};
 use std::ops::Deref;
 use std::rc::Rc;
 
@@ -171,7 +171,7 @@ impl<'a> Value<'a> {
 
         match self {
             Value::Unknown | Value::Null => json.push_str("null"),
-            Value::Int(number) => write!(json, "{number}").ok()?,
+            Value::Int(number) => json.push_str(number.format_into(&mut NumBuffer::new())),
             Value::Decimal(number) => write!(json, "{number}").ok()?,
             Value::Text(text) if text.len() > bytes_max => return None,
             Value::Text(text) => push_text(json, text),
