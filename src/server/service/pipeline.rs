@@ -34,6 +34,7 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use futures::stream::{FuturesUnordered, Stream, StreamExt};
 use prost::Message;
 use tokio_util::sync::WaitForCancellationFutureOwned;
@@ -88,8 +89,6 @@ where
     let stopping = Box::pin(edge.stopping().clone().cancelled_owned());
     edge.meters().pipelines.increment(1);
     let mut pipeline = Pipeline {
-        // Without the box, `FuturesUnordered::push` would copy the large future several times.
-        serve: |started| Box::pin(serve_entry(started)),
         incoming: Some(incoming),
         waiting: VecDeque::new(),
         waiting_bytes: 0,
@@ -124,10 +123,9 @@ enum StopState {
     Due,
 }
 
-struct Pipeline<S, F, Fut> {
+struct Pipeline<S> {
     edge: Edge,
     services: Arc<StreamServices>,
-    serve: F,
     /// `None` after the client has closed its side.
     incoming: Option<S>,
     /// Calls that were received, but cannot start yet because of the limits, with their sizes and times of arrival.
@@ -139,7 +137,7 @@ struct Pipeline<S, F, Fut> {
     memory: Reservation,
     /// The memory that the running reads may reserve.
     reads: StreamShare,
-    running: FuturesUnordered<Fut>,
+    running: FuturesUnordered<BoxFuture<'static, FinishedEntry>>,
     /// Number of running calls.
     calls: usize,
     running_bytes: usize,
@@ -165,12 +163,7 @@ struct Pipeline<S, F, Fut> {
     failure: Option<Status>,
 }
 
-impl<S, F, Fut> Pipeline<S, F, Fut>
-where
-    S: Stream<Item = Result<Arrivals, Status>> + Unpin,
-    F: Fn(StartedEntry) -> Fut,
-    Fut: Future<Output = FinishedEntry>,
-{
+impl<S: Stream<Item = Result<Arrivals, Status>> + Unpin> Pipeline<S> {
     fn is_full(&self) -> bool {
         self.calls >= CALLS_MAX || self.running_bytes >= BYTES_MAX
     }
@@ -207,20 +200,17 @@ where
             let size = gets.bytes;
             let at = gets.at;
             let work = EntryWork::Gets(Box::new(gets), self.address, self.permit.clone());
-            self.running.push((self.serve)(StartedEntry { edge: self.edge.clone(), work, size, at }));
+            self.running.push(serve_entry(StartedEntry { edge: self.edge.clone(), work, size, at }));
         }
     }
 
     fn start(&mut self, call: Call, size: usize, at: Instant) {
         self.count(size);
         let work = match call.call {
-            Some(v1::call::Call::Service(_)) => {
-                let services = self.services.clone();
-                EntryWork::Service(Box::pin(async move { services.serve(call, at).await }))
-            }
+            Some(v1::call::Call::Service(_)) => EntryWork::Service(self.services.clone(), Box::new(call)),
             _ => EntryWork::Call(Box::new(call), self.address, self.permit.clone(), self.reads.clone()),
         };
-        self.running.push((self.serve)(StartedEntry { edge: self.edge.clone(), work, size, at }));
+        self.running.push(serve_entry(StartedEntry { edge: self.edge.clone(), work, size, at }));
     }
 
     /// Counts a call of this size as running.
@@ -241,7 +231,7 @@ where
     fn probe(&mut self) {
         assert!(!self.probing, "a second probe starts");
         let at = self.edge.clock().now() + PROBE_INTERVAL;
-        self.running.push((self.serve)(StartedEntry { edge: self.edge.clone(), work: EntryWork::Probe, size: 0, at }));
+        self.running.push(serve_entry(StartedEntry { edge: self.edge.clone(), work: EntryWork::Probe, size: 0, at }));
         self.probing = true;
         self.active = false;
     }
@@ -252,7 +242,7 @@ where
             let edge = self.edge.clone();
             let work = EntryWork::Rules(rules.changes());
             let at = self.edge.clock().now();
-            self.running.push((self.serve)(StartedEntry { edge, work, size: 0, at }));
+            self.running.push(serve_entry(StartedEntry { edge, work, size: 0, at }));
         }
     }
 
@@ -400,12 +390,7 @@ where
     }
 }
 
-impl<S, F, Fut> Stream for Pipeline<S, F, Fut>
-where
-    S: Stream<Item = Result<Arrivals, Status>> + Unpin,
-    F: Fn(StartedEntry) -> Fut + Unpin,
-    Fut: Future<Output = FinishedEntry>,
-{
+impl<S: Stream<Item = Result<Arrivals, Status>> + Unpin> Stream for Pipeline<S> {
     type Item = Result<PipelineResponse, Status>;
 
     fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Self::Item>> {
@@ -461,7 +446,7 @@ where
     }
 }
 
-impl<S, F, Fut> Drop for Pipeline<S, F, Fut> {
+impl<S> Drop for Pipeline<S> {
     fn drop(&mut self) {
         self.edge.meters().pipelines.decrement(1);
     }
@@ -502,7 +487,7 @@ mod tests {
         let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let at = edge.clock().now();
         let work = EntryWork::Call(Box::new(get(1, "k")), None, None, edge.answers().reads().stream_share());
-        let size = size_of_val(&serve_entry(StartedEntry { edge, work, size: 0, at }));
+        let size = size_of_val(&*serve_entry(StartedEntry { edge, work, size: 0, at }));
         assert!(size <= 4_096, "{size} bytes: box the branches that few calls take");
     }
 

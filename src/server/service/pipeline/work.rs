@@ -19,6 +19,7 @@ use super::gets::{BatchAnswers, GetBatch};
 use crate::service::deadline;
 use crate::service::edge::Edge;
 use crate::service::metrics::Method;
+use crate::service::orders::StreamServices;
 use crate::service::outbound::{ReadAccount, ReadOrigin, StreamShare};
 use crate::service::parts::{Recheck, SizeLimit};
 use crate::service::row_call::{ReadOptions, RowCall};
@@ -37,7 +38,7 @@ pub(super) enum EntryWork {
     /// Executes a call from this address. It is boxed, because its future keeps this value until the end.
     Call(Box<Call>, Option<IpAddr>, Option<Arc<Permit>>, StreamShare),
     /// Executes the call of another service.
-    Service(BoxFuture<'static, Answer>),
+    Service(Arc<StreamServices>, Box<Call>),
     /// Executes a batch of gets.
     Gets(Box<GetBatch>, Option<IpAddr>, Option<Arc<Permit>>),
     /// Measures how long calls wait for their turn.
@@ -86,44 +87,46 @@ struct DecodedCall {
     reserved_bytes: Option<usize>,
 }
 
-/// Runs an entry to its end. The future of an `async fn` would keep further copies of the entry.
-pub(super) fn serve_entry(entry: StartedEntry) -> impl Future<Output = FinishedEntry> {
+/// Runs an entry to its end. Each kind has its own future, so none needs the memory of another.
+pub(super) fn serve_entry(entry: StartedEntry) -> BoxFuture<'static, FinishedEntry> {
     let StartedEntry { edge, work, size, at } = entry;
-    async move {
-        let (done, method) = match work {
-            EntryWork::Call(call, address, permit, stream) => {
-                let (form, mut decoded) = decode_call(&edge, *call, address, permit, stream, at);
-                let method = decoded.as_ref().ok().map(|decoded| decoded.call.method);
-                let result = match decoded {
-                    Ok(ref mut decoded) => {
-                        read_allowance::within(decoded.reserved_bytes, pin!(serve_call(&edge, decoded))).await
-                    }
-                    Err(error) => {
-                        edge.meters().failed(&error);
-                        Ok(Err(error))
-                    }
-                };
-                match result {
-                    Ok(result) => (EntryResult::Answer(encode_answer(&edge, form, result)), method),
-                    // The sender repeats the call, which counts then.
-                    Err(shortage) => (EntryResult::Answer(ask_for_memory(form.id, shortage)), None),
+    let finished = move |done, method| FinishedEntry { done, size, method, at };
+
+    match work {
+        EntryWork::Call(call, address, permit, stream) => Box::pin(async move {
+            let (form, mut decoded) = decode_call(&edge, *call, address, permit, stream, at);
+            let method = decoded.as_ref().ok().map(|decoded| decoded.call.method);
+            let result = match decoded {
+                Ok(ref mut decoded) => {
+                    read_allowance::within(decoded.reserved_bytes, pin!(serve_call(&edge, decoded))).await
                 }
+                Err(error) => {
+                    edge.meters().failed(&error);
+                    Ok(Err(error))
+                }
+            };
+            match result {
+                Ok(result) => finished(EntryResult::Answer(encode_answer(&edge, form, result)), method),
+                // The sender repeats the call, which counts then.
+                Err(shortage) => finished(EntryResult::Answer(ask_for_memory(form.id, shortage)), None),
             }
-            // The other futures are boxed, because every call's future has space for them.
-            EntryWork::Service(serving) => (EntryResult::Answer(serving.await), None),
-            EntryWork::Gets(gets, address, permit) => {
-                (EntryResult::Gets(Box::pin(gets.serve(&edge, address, permit)).await), Some(Method::Get))
-            }
-            EntryWork::Probe => {
-                Box::pin(runtime::sleep_until(at)).await;
-                (EntryResult::Probe, None)
-            }
-            EntryWork::Rules(changes) => {
-                Box::pin(await_new_rules(changes)).await;
-                (EntryResult::Rules, None)
-            }
-        };
-        FinishedEntry { done, size, method, at }
+        }),
+        EntryWork::Service(services, call) => {
+            Box::pin(async move { finished(EntryResult::Answer(services.serve(*call, at).await), None) })
+        }
+        EntryWork::Gets(gets, address, permit) => {
+            Box::pin(
+                async move { finished(EntryResult::Gets(gets.serve(&edge, address, permit).await), Some(Method::Get)) },
+            )
+        }
+        EntryWork::Probe => Box::pin(async move {
+            runtime::sleep_until(at).await;
+            finished(EntryResult::Probe, None)
+        }),
+        EntryWork::Rules(changes) => Box::pin(async move {
+            await_new_rules(changes).await;
+            finished(EntryResult::Rules, None)
+        }),
     }
 }
 
