@@ -4,7 +4,8 @@
 //! channel of its own. Instead, each stream is one state machine, polled by the task that writes the connection's
 //! frames. Each poll starts the calls that have arrived, advances every call that can continue, and sends all answers
 //! that are ready in one message. Calls that wait for the same proposal or the same confirmation of leadership are
-//! woken together, so their answers are sent together. Plain gets even share one future (`gets`).
+//! woken together, so their answers are sent together. Plain gets even share one future (`gets`). A stream with many
+//! calls of services runs half of them in a second task (`helper`).
 //!
 //! Overload: if calls that can continue wait too long for their turn, the node asks the client to have fewer calls in
 //! progress on this stream ([`Window`]). To measure the wait, a probe runs among the calls: it sleeps for a short time,
@@ -24,6 +25,7 @@
 //! writes, the client repeats them with the same request ids.
 
 mod gets;
+mod helper;
 mod work;
 
 use std::collections::VecDeque;
@@ -41,12 +43,13 @@ use tokio_util::sync::WaitForCancellationFutureOwned;
 use tonic::Status;
 use trivet_base::limits::Window;
 use trivet_base::runtime::{self, Instant};
-use trivet_base::types::Timestamp;
+use trivet_base::types::{Error, Timestamp};
 use trivet_node::security::Permit;
 use trivet_wire::proto::v1::{self, Answer, Call, PipelineResponse};
 use trivet_wire::{self as wire, to_failure, to_status};
 
 use self::gets::{GetBatch, PlainGet};
+use self::helper::{OWN_CALLS_MIN, StreamHelper};
 use self::work::{EntryResult, EntryWork, FinishedEntry, StartedEntry, serve_entry};
 use super::edge::{Edge, stopping_error};
 use super::inbound::{Arrivals, Reservation};
@@ -96,6 +99,7 @@ where
         memory: edge.budget().reservation(),
         reads: edge.answers().reads().stream_share(),
         running: FuturesUnordered::new(),
+        helper: None,
         calls: 0,
         running_bytes: 0,
         window: Window::new(edge.clock().now()),
@@ -138,7 +142,8 @@ struct Pipeline<S> {
     /// The memory that the running reads may reserve.
     reads: StreamShare,
     running: FuturesUnordered<BoxFuture<'static, FinishedEntry>>,
-    /// Number of running calls.
+    helper: Option<StreamHelper>,
+    /// Number of running calls, including those of the helper.
     calls: usize,
     running_bytes: usize,
     window: Window,
@@ -205,12 +210,23 @@ impl<S: Stream<Item = Result<Arrivals, Status>> + Unpin> Pipeline<S> {
     }
 
     fn start(&mut self, call: Call, size: usize, at: Instant) {
+        let handed_over = self.helper.as_ref().map_or(0, |helper| helper.calls);
+        let own = self.calls - handed_over;
         self.count(size);
-        let work = match call.call {
-            Some(v1::call::Call::Service(_)) => EntryWork::Service(self.services.clone(), Box::new(call)),
-            _ => EntryWork::Call(Box::new(call), self.address, self.permit.clone(), self.reads.clone()),
+
+        let is_service = matches!(call.call, Some(v1::call::Call::Service(_)));
+        let work = if is_service {
+            EntryWork::Service(self.services.clone(), Box::new(call))
+        } else {
+            EntryWork::Call(Box::new(call), self.address, self.permit.clone(), self.reads.clone())
         };
-        self.running.push(serve_entry(StartedEntry { edge: self.edge.clone(), work, size, at }));
+
+        let entry = StartedEntry { edge: self.edge.clone(), work, size, at };
+        if is_service && own >= OWN_CALLS_MIN && own > handed_over {
+            self.helper.get_or_insert_with(StreamHelper::start).push(entry);
+        } else {
+            self.running.push(serve_entry(entry));
+        }
     }
 
     /// Counts a call of this size as running.
@@ -312,6 +328,14 @@ impl<S: Stream<Item = Result<Arrivals, Status>> + Unpin> Pipeline<S> {
         self.refused = refused;
     }
 
+    /// The next entry that has ended, in the helper or in this task.
+    fn poll_finished(&mut self, cx: &mut Context<'_>) -> Poll<Option<FinishedEntry>> {
+        match self.helper.as_mut().map(|helper| helper.poll_finished(cx)) {
+            Some(Poll::Ready(Some(finished))) => Poll::Ready(Some(finished)),
+            _ => self.running.poll_next_unpin(cx),
+        }
+    }
+
     /// Collects the answers that are ready, up to the size of one message.
     fn poll_running(&mut self, cx: &mut Context<'_>) -> Vec<Answer> {
         let mut answers = std::mem::take(&mut self.refused);
@@ -323,7 +347,7 @@ impl<S: Stream<Item = Result<Arrivals, Status>> + Unpin> Pipeline<S> {
 
         while bytes < bytes_max
             && !self.flushing
-            && let Poll::Ready(Some(finished)) = self.running.poll_next_unpin(cx)
+            && let Poll::Ready(Some(finished)) = self.poll_finished(cx)
         {
             let known = answers.len();
             self.running_bytes -= finished.size;
@@ -420,6 +444,11 @@ impl<S: Stream<Item = Result<Arrivals, Status>> + Unpin> Stream for Pipeline<S> 
                 return Poll::Ready(Some(Ok(PipelineResponse { answers, window, rules, evacuated })));
             }
 
+            if this.helper.as_ref().is_some_and(StreamHelper::has_failed) {
+                let error =
+                    Error::internal("a task of this stream has failed: repeat its calls with the same request ids");
+                return Poll::Ready(Some(Err(to_status(&error))));
+            }
             if this.calls > 0 {
                 // The task is woken when a running call completes. Then it can also start calls that the limits have
                 // delayed.
@@ -503,6 +532,37 @@ mod tests {
         drop(sender);
         assert_eq!(ids(stream.next().await), [4]);
         assert!(stream.next().await.is_none(), "the client closed and everything is answered");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_second_task_answers_half_of_many_service_calls() {
+        let service = |id| Call { id, call: Some(call::Call::Service(v1::ServiceCall::default())), ..Call::default() };
+        let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
+        let tasks = || tokio::runtime::Handle::current().metrics().num_alive_tasks();
+        let (sender, receiver) = mpsc::unbounded();
+        let mut stream = Box::pin(pipeline(Library::new(edge), None, receiver));
+        let without_helper = tasks();
+
+        sender.unbounded_send(message((0..OWN_CALLS_MIN as u64).map(service).collect())).expect("open");
+        assert_eq!(ids(stream.next().await).len(), OWN_CALLS_MIN);
+        assert_eq!(tasks(), without_helper, "a few calls need no helper");
+
+        let many = 3 * CALLS_MAX as u64;
+        sender.unbounded_send(message((0..many).map(service).collect())).expect("open");
+        drop(sender);
+        let mut answered = ids(stream.next().await);
+        assert_eq!(answered.len(), CALLS_MAX / 2, "the helper has not run yet");
+        assert_eq!(tasks(), without_helper + 1);
+
+        while let Some(response) = stream.next().await {
+            answered.extend(ids(Some(response)));
+        }
+        answered.sort_unstable();
+        assert!(answered.into_iter().eq(0..many), "each call has one answer");
+
+        drop(stream);
+        runtime::sleep(PROBE_INTERVAL).await;
+        assert_eq!(tasks(), without_helper, "the helper ends with its stream");
     }
 
     #[tokio::test(start_paused = true)]

@@ -64,6 +64,13 @@ pub(super) struct FinishedEntry {
     pub at: Instant,
 }
 
+impl FinishedEntry {
+    /// The size of its answer. Zero if it is no single call.
+    pub fn answer_bytes(&self) -> usize {
+        if let EntryResult::Answer(answer) = &self.done { answer.encoded_len() } else { 0 }
+    }
+}
+
 /// How to encode the answer to a call.
 struct AnswerForm {
     id: u64,
