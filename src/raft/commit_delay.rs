@@ -10,14 +10,13 @@
 //! which no task of a follower waits, and it ends as soon as a follower asks for a read index.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use tokio::sync::watch;
 use trivet_base::runtime::{self, Instant};
 
+use super::follower_needs::{BATCH_BYTES_MAX, FollowerNeeds};
 use super::types::LogId;
 
 /// This must stay well below the time for which a read at a follower waits for its version (`shard::reads`). Otherwise
@@ -25,10 +24,10 @@ use super::types::LogId;
 const SHORT_DELAY: Duration = Duration::from_millis(1);
 /// The delay of a busy group. It is longer than clients need for their next writes.
 const LONG_DELAY: Duration = Duration::from_millis(20);
-/// How long the entries of a busy group repeat a commit index. A longer batch would delay the follower's responses.
+/// How long the entries of a busy group repeat a commit index, unless they reach [`BATCH_BYTES_MAX`] earlier.
 ///
 /// A read at a follower that does not get its version in time asks for a read index, which ends the repeats.
-pub(super) const REPEAT_MAX: Duration = Duration::from_millis(10);
+pub(super) const REPEAT_MAX: Duration = Duration::from_millis(50);
 /// A group is busy after this many requests with entries, each within [`LONG_DELAY`] of the one before.
 pub(super) const BUSY_REQUESTS: u32 = 32;
 /// How long followers count as having readers after one has asked for a read index.
@@ -43,27 +42,6 @@ const READERS_POSSIBLE: Duration = Duration::from_secs(120);
 /// The mean gap between requests follows about this many of them.
 const GAPS_AVERAGED: u32 = 8;
 
-/// Says how soon the followers of a group need the commit index.
-#[derive(Debug, Default)]
-pub struct FollowerNeeds {
-    /// When a follower last asked for a read index.
-    last_read: watch::Sender<Option<Instant>>,
-    /// Whether the newest proposal is routine.
-    is_routine: AtomicBool,
-}
-
-impl FollowerNeeds {
-    /// Records a follower's request for a read index.
-    pub fn note_read(&self, now: Instant) {
-        self.last_read.send_replace(Some(now));
-    }
-
-    /// Records a proposal.
-    pub fn note_proposal(&self, is_routine: bool) {
-        self.is_routine.store(is_routine, Ordering::Relaxed);
-    }
-}
-
 /// The recent requests with entries to one follower.
 #[derive(Debug)]
 pub struct CommitDelay {
@@ -74,6 +52,8 @@ pub struct CommitDelay {
     mean_gap: Duration,
     /// The newest commit index that the follower was sent, and when.
     announced: Option<(LogId, Instant)>,
+    /// The size of the requests since then.
+    repeated_bytes: usize,
 }
 
 impl CommitDelay {
@@ -86,6 +66,7 @@ impl CommitDelay {
             steady_requests: 0,
             mean_gap: Duration::ZERO,
             announced: None,
+            repeated_bytes: 0,
         }
     }
 
@@ -102,6 +83,16 @@ impl CommitDelay {
         }
     }
 
+    /// Records that the leader has paused its requests until now. That time is no gap between writes.
+    pub fn note_pause(&mut self, now: Instant) {
+        self.last = Some(now);
+    }
+
+    /// Records the size of a request.
+    pub fn note_bytes(&mut self, bytes: usize) {
+        self.repeated_bytes += bytes;
+    }
+
     /// The commit index that a request carries. `committed` is that of the leader.
     ///
     /// Only a request with uncommitted entries gets an older one, because their commit causes another request.
@@ -109,12 +100,14 @@ impl CommitDelay {
         if let Some((announced, at)) = self.announced
             && last_entry > committed
             && now < at + REPEAT_MAX
+            && self.repeated_bytes < BATCH_BYTES_MAX
             && self.is_busy_without_readers()
         {
             return Some(announced).min(committed);
         }
 
         self.announced = committed.map(|committed| (committed, now));
+        self.repeated_bytes = 0;
         committed
     }
 
@@ -122,7 +115,7 @@ impl CommitDelay {
     /// requests to find the end of the follower's log.
     pub fn timer(&self) -> Option<BoxFuture<'static, ()>> {
         // Subscribe first, so that each read either shortens the delay or ends it.
-        let mut reads = self.needs.last_read.subscribe();
+        let mut reads = self.needs.reads();
         let delay = self.duration()?;
         if delay == SHORT_DELAY {
             return Some(runtime::sleep(delay).boxed());
@@ -137,21 +130,20 @@ impl CommitDelay {
     fn duration(&self) -> Option<Duration> {
         self.last?;
 
-        let is_routine = self.needs.is_routine.load(Ordering::Relaxed);
-        if is_routine && self.steady_requests >= BUSY_REQUESTS && !self.was_read_within(READERS_POSSIBLE) {
+        if self.needs.is_routine() && self.steady_requests >= BUSY_REQUESTS && !self.was_read_within(READERS_POSSIBLE) {
             return Some((self.mean_gap * 2).clamp(LONG_DELAY, STEADY_DELAY_MAX));
         }
         Some(if self.is_busy_without_readers() { LONG_DELAY } else { SHORT_DELAY })
     }
 
-    fn is_busy_without_readers(&self) -> bool {
+    /// Whether the group is busy, and no follower has asked for a read index lately.
+    pub fn is_busy_without_readers(&self) -> bool {
         self.busy_requests >= BUSY_REQUESTS && !self.was_read_within(READERS_EXPECTED)
     }
 
     /// Whether a follower has asked for a read index within this time before the last request with entries, or after it.
     fn was_read_within(&self, time: Duration) -> bool {
-        let last_read = *self.needs.last_read.borrow();
-        last_read.zip(self.last).is_some_and(|(read, last)| last < read + time)
+        self.needs.last_read().zip(self.last).is_some_and(|(read, last)| last < read + time)
     }
 }
 
@@ -195,6 +187,21 @@ mod tests {
         assert_eq!(after(&mut delay, 1, SLOW_GAP), STEADY_DELAY_MAX);
         assert_eq!(after(&mut delay, BUSY_REQUESTS, SHORT_DELAY), LONG_DELAY);
         assert_eq!(after(&mut delay, 1, STEADY_GAP_MAX), SHORT_DELAY);
+    }
+
+    #[test]
+    fn a_commit_index_is_repeated_for_a_limited_time_and_size() {
+        let id = |index| Some(LogId::new(openraft::impls::leader_id_adv::LeaderId { term: 1, node_id: 1 }, index));
+        let mut delay = CommitDelay::new(Arc::default());
+        after(&mut delay, BUSY_REQUESTS, Duration::ZERO);
+        let now = delay.last.expect("entries were sent");
+
+        assert_eq!(delay.announce(id(1), id(2), now), id(1));
+        assert_eq!(delay.announce(id(2), id(3), now), id(1));
+        delay.note_bytes(BATCH_BYTES_MAX);
+        assert_eq!(delay.announce(id(3), id(4), now), id(3));
+        assert_eq!(delay.announce(id(4), id(5), now), id(3));
+        assert_eq!(delay.announce(id(5), id(6), now + REPEAT_MAX), id(5));
     }
 
     #[tokio::test(start_paused = true)]

@@ -19,9 +19,9 @@ use trivet_storage::{Engine, Family, LogWriter, Lookup, Tier, log_keys};
 use trivet_wire::proto::internal as proto;
 
 use super::apply::{Applier, SnapshotFiles};
-use super::commit_delay::FollowerNeeds;
 use super::confirm::Confirmer;
 use super::error::{GroupError, LeaderHint, ProposeError, SnapshotError};
+use super::follower_needs::FollowerNeeds;
 use super::log::LogStore;
 use super::machine::{Cutter, Machine};
 use super::network::{BehindFlag, Network};
@@ -30,7 +30,7 @@ use super::pulse::{self, LeaderActivity};
 use super::staged::Staged;
 use super::status::{GroupRole, Status};
 use super::transport::{Kind, Transport};
-use super::types::{Command, Metrics, Raft, Snapshot, SnapshotMeta, TypeConfig};
+use super::types::{Command, Metrics, Raft, Snapshot, SnapshotMeta, TypeConfig, Vote};
 use super::{codec, keeper, metrics, receive};
 
 /// How long a stopping replica may take to finish its current batch. After that, it no longer waits for the log writer.
@@ -60,6 +60,8 @@ pub(super) struct GroupInner {
     pub(super) transferring: tokio::sync::Mutex<()>,
     /// Whether a voter has refused to vote for this replica because the voter's log is longer.
     pub(super) behind: BehindFlag,
+    /// The vote that this replica had when it last refused a candidate with a shorter log.
+    pub(super) refused_under: watch::Sender<Option<Vote>>,
     /// Whether this replica has recently received messages from a leader.
     pub(super) leader_activity: Arc<LeaderActivity>,
     pub(super) confirmer: Confirmer,
@@ -115,6 +117,7 @@ impl Group {
             applied,
             transferring: tokio::sync::Mutex::new(()),
             behind,
+            refused_under: watch::Sender::default(),
             leader_activity: Arc::default(),
             confirmer,
             follower_needs,

@@ -9,7 +9,8 @@
 //! 1. [`Group::propose`] passes the proposal to openraft's core.
 //! 2. The core appends it to the log (`log`). The log encodes the entry once, caches it, and queues it at the node's
 //!    log writer.
-//! 3. `network` sends the entry to each follower, over the node's [`Transport`].
+//! 3. `network` sends the entry to each follower, over the node's [`Transport`]. Followers that a busy group does not
+//!    need for its majority get it a little later, with further entries.
 //! 4. The follower receives entries in the order sent, through [`Group::receive`].
 //! 5. Once a quorum has the entry on disk, it is committed and applied (`apply`). All entries that are ready are
 //!    applied in one call of the state machine, and so in one storage batch.
@@ -52,6 +53,7 @@ mod commit_delay;
 mod confirm;
 mod error;
 mod first_entry;
+mod follower_needs;
 #[doc(hidden)]
 pub mod fuzz;
 mod group;

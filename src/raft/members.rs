@@ -10,12 +10,13 @@ use trivet_base::runtime;
 use trivet_base::types::{NodeId, ReplicaId};
 
 use super::error::{ChangeError, GroupError, TransferError};
+use super::follower_needs::BATCH_ENTRIES_MAX;
 use super::group::Group;
-use super::types::{LogId, Membership, Metrics, TransferRequest, TypeConfig};
+use super::types::{LogId, Membership, Metrics, TransferRequest, TypeConfig, Vote};
 
 /// Maximum number of entries by which the target of a transfer may lag. Even a replica that keeps up lacks about as
-/// many, because they are in flight. It receives them before it campaigns.
-const TRANSFER_LAG_MAX: u64 = 16;
+/// many, because they are in flight or wait for its next batch. It receives them before it campaigns.
+const TRANSFER_LAG_MAX: u64 = 16 + BATCH_ENTRIES_MAX as u64;
 
 type RaftWriteError = RaftError<TypeConfig, ClientWriteError<TypeConfig>>;
 
@@ -141,6 +142,7 @@ impl Group {
         // The new revision ends the direct confirmations of this leadership.
         self.inner.raft.trigger().transfer_leader(to.0).await.map_err(|_| TransferError::Stopped)?;
         self.inner.log.promises().revise();
+        self.inner.follower_needs.end_pauses();
 
         let timers = self.inner.options.timers;
         // The target waits up to `election_min` for the last entries. If the target does not campaign by then, another
@@ -201,6 +203,12 @@ impl Group {
     /// can.
     pub fn is_behind(&self) -> bool {
         self.inner.behind.is_set()
+    }
+
+    /// Waits until this replica has refused a candidate with a shorter log, and has voted for no other one since.
+    pub async fn refuses_shorter_log(&self) {
+        let has_same_vote = |refused: &Option<Vote>| refused.is_some() && *refused == self.inner.log.promises().vote();
+        let _ = self.inner.refused_under.subscribe().wait_for(has_same_vote).await;
     }
 
     /// Sets whether this replica campaigns automatically. It votes in any case, and accepts a leadership that is

@@ -94,8 +94,13 @@ fn handler(inner: &GroupInner, kind: Kind, payload: Bytes) -> Result<Handler, Co
         }
         Kind::Vote => {
             let request = codec::decode_vote_request(payload, inner.log.promises().vote())?;
+            let refused_under = inner.refused_under.clone();
             Box::pin(async move {
+                let candidate_log = request.last_log_id;
                 let response = raft.vote(request).await.map_err(|error| error.to_string())?;
+                if !response.vote_granted && response.last_log_id > candidate_log {
+                    refused_under.send_replace(Some(response.vote));
+                }
                 Ok(codec::encode_vote_response(&response))
             })
         }

@@ -33,6 +33,7 @@ use super::queue::Queueing;
 use super::rules::Ruling;
 use super::scenario::Scenario;
 use super::shop;
+use super::spares;
 use super::transactions::{self, stage::Transacting};
 use super::views::{self, stage::Clerks};
 use super::workload::{self, History, TABLE, Worker};
@@ -165,6 +166,9 @@ async fn simulate(seed: u64, scenario: Option<Scenario>) -> Verdict {
     report.event(format_args!("seed {seed}: {plan:?}"));
     let shown = plan.clone();
     let result = match (&plan.shop, &plan.cuts, &plan.owners) {
+        _ if matches!(scenario, Some(Scenario::KilledBusyLeader)) => {
+            Box::pin(spares::phases(seed, &plan, &report)).await
+        }
         (Some(shop), ..) => Box::pin(shop::stage::phases(seed, &plan, shop, &report)).await,
         (_, Some(cuts), _) => Box::pin(cuts::stage::phases(seed, &plan, cuts, &report)).await,
         (.., Some(owners)) => Box::pin(owners::stage::phases(seed, &plan, owners, &report)).await,
@@ -381,7 +385,7 @@ pub async fn insist<T, F: Future<Output = Answered<T>>>(done: Reason, request: i
 }
 
 /// Waits until the cluster serves, then creates the clients and the tables.
-async fn form(
+pub async fn form(
     plan: &Plan,
     cluster: &mut Cluster,
     watch: &mut Watch,

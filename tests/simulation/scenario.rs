@@ -35,6 +35,8 @@ pub enum Scenario {
     Exposing(Bug),
     /// The first candidate of a new shard loses its disk after the other replicas have voted.
     LostFirstCandidate,
+    /// The leader of a busy shard is killed while a spare follower lacks entries.
+    KilledBusyLeader,
     /// A link runs under the faults that the seed has drawn, and its shards split and merge.
     Link,
     /// Names change hands under the faults that the seed has drawn, and under pauses and partitions.
@@ -71,6 +73,7 @@ impl Scenario {
         match self {
             Scenario::Exposing(bug) => bug.name(),
             Scenario::LostFirstCandidate => "lost-first-candidate",
+            Scenario::KilledBusyLeader => "killed-busy-leader",
             Scenario::Link => "link",
             Scenario::Names => "names",
             Scenario::CutOffCoordinator => "cut-off-coordinator",
@@ -92,6 +95,7 @@ impl Scenario {
     pub fn named(name: &str) -> Option<Scenario> {
         let mut all = Bug::all().map(Scenario::Exposing).chain([
             Scenario::LostFirstCandidate,
+            Scenario::KilledBusyLeader,
             Scenario::Link,
             Scenario::Names,
             Scenario::CutOffCoordinator,
@@ -200,6 +204,7 @@ impl Scenario {
                 plan.faults.extend([Fault::Split, Fault::Merge, Fault::Move]);
                 plan
             }
+            Scenario::KilledBusyLeader => Plan { log: LogBounds::default(), ..plan.fast() },
             // With equal latencies, both other replicas vote before the candidate can win.
             Scenario::LostFirstCandidate => plan.faults(&[Fault::WipeFirstCandidate]).latency_ms(10, 10).sync_ms(0),
         }

@@ -9,8 +9,10 @@
 //! The voters of a shard campaign one after the other, the one with the lowest id first. A later voter campaigns only
 //! if it has not voted for an earlier one by then ([`Group::take_over`](trivet_raft::Group::take_over)), and it votes
 //! only for candidates whose log is at least as long as its own. If several voters still campaign at the same time,
-//! they campaign again after random pauses. A voter that was refused because its log is shorter does not campaign
-//! again: it cannot win, and would only depose the winner.
+//! they campaign again after random pauses.
+//!
+//! In a busy group, some followers lack the last entries. A voter that refuses such a candidate campaigns at once, without
+//! waiting for its turn. The refused one does not campaign again: it cannot win, and would only depose the winner.
 //!
 //! If the node is in fact still running, this costs one election and nothing else. The votes of a majority still decide
 //! what is committed and which replica leads, and linearizable reads ask a majority each time. [`TakeoverLimit`] limits
@@ -28,7 +30,7 @@ use futures::StreamExt;
 use futures::future::join_all;
 use futures::stream::FuturesUnordered;
 use tokio::sync::mpsc;
-use trivet_base::runtime::{Instant, random_u64, sleep, spawn, timeout};
+use trivet_base::runtime::{Instant, random_u64, sleep, spawn, timeout, timeout_at};
 use trivet_base::types::{NodeId, ReplicaId};
 use trivet_raft::{GroupRole, Status};
 use trivet_shard::Shard;
@@ -226,8 +228,10 @@ impl Takeover {
         // elections, because some of those may be slow.
         let turns = ranks.into_iter().map(|(rank, shards)| async move {
             let turn = began + RANK_WAIT * u32::try_from(rank).unwrap_or(u32::MAX);
-            trivet_base::runtime::sleep_until(turn).await;
-            let elections = futures::stream::iter(shards);
+            let elections = FuturesUnordered::from_iter(shards.into_iter().map(|(shard, leader)| async move {
+                timeout_at(turn, shard.group().refuses_shorter_log()).await;
+                (shard, leader)
+            }));
             elections.for_each_concurrent(ELECTIONS_AT_ONCE_MAX, |(shard, leader)| campaign(shard, leader)).await;
         });
         futures::future::join_all(turns).await;

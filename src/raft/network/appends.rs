@@ -22,7 +22,8 @@ use openraft::raft::{AppendError, AppendResult};
 use openraft::{OptionalSend, RPCTypes};
 use trivet_base::runtime::{self, Instant};
 
-use super::{PendingResponse, ReplicaClient, RpcError, Traffic, bad_response, rpc_error};
+use super::spare::{Pause, SparePause};
+use super::{Network, PendingResponse, ReplicaClient, RpcError, Traffic, bad_response, rpc_error};
 use crate::commit_delay::CommitDelay;
 use crate::transport::{Kind, TransportError};
 use crate::types::{AppendRequest, LogId, TypeConfig};
@@ -53,6 +54,7 @@ impl NetStreamAppend<TypeConfig> for ReplicaClient {
             has_matched: false,
             commit_delay: CommitDelay::new(self.network.follower_needs.clone()),
             commit_notice: None,
+            spare: SparePause::default(),
         });
         std::future::ready(Ok(stream)).boxed()
     }
@@ -85,17 +87,28 @@ struct AppendStream<S> {
     /// A request that only announces a commit index, with a timer. It is sent when the timer expires, unless a request
     /// with entries comes first.
     commit_notice: Option<(AppendRequest, Timer)>,
+    spare: SparePause,
 }
 
 impl<S: Stream<Item = AppendRequest> + Unpin> AppendStream<S> {
-    /// Sends the available requests until the window is full.
+    /// Sends the available requests until the window is full, unless the follower is a paused spare.
     fn fill(&mut self, context: &mut Context<'_>) {
+        match self.spare.poll(context) {
+            Pause::Lasts => return,
+            Pause::HasEnded => self.commit_delay.note_pause(self.peer.network.clock.now()),
+            Pause::None => {}
+        }
+
+        let mut has_sent_entries = false;
         while let Some(input) = &mut self.input {
             if self.in_flight.len() >= WINDOW_REQUESTS || self.bytes >= WINDOW_BYTES {
                 return;
             }
             match input.poll_next_unpin(context) {
-                Poll::Ready(Some(request)) => self.send_or_delay(request),
+                Poll::Ready(Some(request)) => {
+                    has_sent_entries |= !request.entries.is_empty();
+                    self.send_or_delay(request);
+                }
                 Poll::Ready(None) => self.input = None,
                 Poll::Pending => break,
             }
@@ -107,6 +120,13 @@ impl<S: Stream<Item = AppendRequest> + Unpin> AppendStream<S> {
             && let Some((request, _)) = self.commit_notice.take()
         {
             self.send(request);
+        }
+
+        // Only new entries begin a pause, so the follower of an idle group still gets the last commit index.
+        let can_wait = self.input.is_some() && self.commit_notice.is_none();
+        if has_sent_entries && can_wait && self.commit_delay.is_busy_without_readers() {
+            let Network { log, follower_needs, .. } = &self.peer.network;
+            self.spare.begin(log, follower_needs, context);
         }
     }
 
@@ -135,6 +155,12 @@ impl<S: Stream<Item = AppendRequest> + Unpin> AppendStream<S> {
         let payload = codec::encode_append(&request, self.peer.network.log.held());
         let bytes = payload.len();
         let answer = self.peer.send(Kind::Append, payload);
+
+        self.commit_delay.note_bytes(bytes);
+        if let Some(last) = last_entry {
+            self.spare.note_sent(last.index);
+            self.peer.network.follower_needs.note_sent(last, request.entries.len(), bytes);
+        }
 
         self.bytes += bytes;
         self.in_flight.push_back(AppendInFlight { previous, last, bytes, answer });
@@ -207,6 +233,8 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Stream for AppendStream<S> {
         // If the follower did not accept the whole request, the requests sent after it cannot succeed either.
         if !matches!(&appended, Ok(Ok(matched)) if *matched == last) {
             this.end();
+        } else if let Some(last) = last.filter(|_| last > previous) {
+            this.spare.note_acknowledged(last.index, &this.peer.network.log);
         }
 
         // A conflict after a match means that the follower has processed two requests out of order, which can happen

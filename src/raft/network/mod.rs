@@ -5,6 +5,7 @@
 //! the message is reported as *unreachable*.
 
 mod appends;
+pub mod spare;
 
 use std::future::Future;
 use std::pin::pin;
@@ -25,7 +26,7 @@ use trivet_base::types::{NodeId, ReplicaId, ShardId};
 use trivet_wire::proto::internal as proto;
 
 use super::apply::SnapshotFiles;
-use super::commit_delay::FollowerNeeds;
+use super::follower_needs::FollowerNeeds;
 use super::log::LogStore;
 use super::options::Timers;
 use super::transport::{Kind, Outgoing, Transport, TransportError};
@@ -64,7 +65,7 @@ pub struct Network {
     /// this index to the followers.
     log: LogStore,
     behind: BehindFlag,
-    /// Says whether followers need the commit index soon.
+    /// Says how soon followers need entries and the commit index.
     pub follower_needs: Arc<FollowerNeeds>,
     transport: Arc<dyn Transport>,
     clock: Clock,

@@ -10,6 +10,7 @@ mod log;
 mod members;
 mod recovery;
 mod snapshots;
+mod spares;
 mod suite;
 
 use std::collections::{BTreeMap, HashMap, HashSet};

@@ -1,0 +1,86 @@
+//! Sends the entries of a busy group in batches to the followers that no commit waits for.
+//!
+//! A commit needs only a majority. A follower whose response arrives after the commit is a *spare*: the leader pauses its
+//! requests, and then sends several entries in one. That saves both nodes most messages, and the follower most syncs.
+//!
+//! The followers that have completed a commit never pause, so a majority always gets the next entry at once. If that
+//! majority stalls, the pause ends. The spare's response then arrives before the commit, and it is a spare no longer.
+//!
+//! A pause only delays messages, as a network may. So no guarantee depends on it.
+
+use std::task::Context;
+use std::time::Duration;
+
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use trivet_base::runtime;
+
+use crate::follower_needs::FollowerNeeds;
+use crate::log::LogStore;
+
+/// A pause ends when the group has committed nothing for this long. So a stalled disk or a lost follower delays a write by
+/// at most twice this time.
+pub const STALL_MAX: Duration = Duration::from_millis(5);
+
+/// Whether the leader holds back its requests to a follower.
+pub enum Pause {
+    None,
+    Lasts,
+    HasEnded,
+}
+
+/// Decides when the leader pauses its requests to one follower.
+#[derive(Default)]
+pub struct SparePause {
+    /// Whether the last entries that the follower has acknowledged were already committed.
+    is_spare: bool,
+    /// The index of the last entry that the follower was sent.
+    sent: u64,
+    pause: Option<BoxFuture<'static, ()>>,
+}
+
+impl SparePause {
+    /// Records a request whose last entry has this index.
+    pub fn note_sent(&mut self, index: u64) {
+        self.sent = index;
+    }
+
+    /// Records that the follower has acknowledged the entries up to `index`.
+    pub fn note_acknowledged(&mut self, index: u64, log: &LogStore) {
+        self.is_spare = index <= log.promises().committed();
+        if !self.is_spare {
+            self.pause = None;
+        }
+    }
+
+    /// Begins a pause if the follower is a spare. One that still lacks committed entries catches up first.
+    pub fn begin(&mut self, log: &LogStore, needs: &FollowerNeeds, context: &mut Context<'_>) {
+        if !self.is_spare || self.sent < log.promises().committed() {
+            return;
+        }
+
+        let log = log.clone();
+        let mut batch_due = needs.batch_due();
+        let pause = async move {
+            loop {
+                let committed = log.promises().committed();
+                let is_due = runtime::timeout(STALL_MAX, batch_due.changed()).await.is_some();
+                if is_due || log.promises().committed() == committed {
+                    return;
+                }
+            }
+        };
+        self.pause = Some(pause.boxed());
+        self.poll(context);
+    }
+
+    /// The state of the pause. If it lasts, the task is woken when it ends.
+    pub fn poll(&mut self, context: &mut Context<'_>) -> Pause {
+        let Some(pause) = &mut self.pause else { return Pause::None };
+        if pause.poll_unpin(context).is_pending() {
+            return Pause::Lasts;
+        }
+        self.pause = None;
+        Pause::HasEnded
+    }
+}

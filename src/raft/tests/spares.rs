@@ -1,0 +1,150 @@
+//! The followers that a busy group does not need for its majority.
+
+use std::time::Duration;
+
+use trivet_base::runtime::{self, Clock};
+
+use super::{Cluster, DISK_PACE, On, ROUND_TRIP, STALLING_PACE, TIMEOUT, simulate};
+use crate::LogBounds;
+use crate::commit_delay::BUSY_REQUESTS;
+use crate::follower_needs::BATCH_ENTRIES_MAX;
+use crate::network::spare::STALL_MAX;
+
+const WRITES: u64 = 4 * BUSY_REQUESTS as u64;
+
+/// A busy group whose slower followers are its spares.
+struct BusyGroup {
+    cluster: Cluster,
+    leader: usize,
+    needed: Vec<usize>,
+    spares: Vec<usize>,
+}
+
+impl BusyGroup {
+    async fn of(voters: u64) -> BusyGroup {
+        let cluster = Cluster::new(On::Memory, voters, 0, LogBounds::default()).await;
+        let leader = cluster.leader().await;
+        let mut needed = cluster.others(leader);
+        let spares = needed.split_off(needed.len() / 2);
+
+        for host in &cluster.hosts {
+            let mut pace = DISK_PACE;
+            pace.write = Duration::ZERO;
+            pace.sync =
+                if spares.iter().any(|&at| cluster.hosts[at].node == host.node) { 3 * ROUND_TRIP } else { ROUND_TRIP };
+            host.stall.writer_scope.set_pace(pace);
+        }
+
+        let busy = BusyGroup { cluster, leader, needed, spares };
+        busy.write(WRITES).await;
+        busy
+    }
+
+    /// Makes one write after the other, and returns the duration of each.
+    async fn write(&self, count: u64) -> Vec<Duration> {
+        let mut durations = Vec::new();
+        for _ in 0..count {
+            let began = Clock::system().now();
+            self.cluster.hosts[self.leader].group.propose("put".into()).await.expect("it leads");
+            durations.push(Clock::system().now() - began);
+        }
+        durations
+    }
+
+    async fn frames_of_writes(&self) -> u64 {
+        let before = self.cluster.net.faults.lock().frames;
+        self.write(WRITES).await;
+        self.cluster.net.faults.lock().frames - before
+    }
+
+    fn lag(&self, at: usize) -> u64 {
+        self.cluster.hosts[self.leader].status().last_log - self.cluster.hosts[at].status().last_log
+    }
+
+    async fn write_until_spare_lags(&self) {
+        for _ in 0..WRITES {
+            if self.lag(self.spares[0]) > 2 {
+                return;
+            }
+            self.write(1).await;
+        }
+        panic!("the spare gets each entry at once");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn spares_get_their_entries_in_batches_unless_they_have_readers() {
+    let _simulation = simulate();
+    for voters in [3, 5] {
+        let busy = BusyGroup::of(voters).await;
+        let half = voters / 2;
+        let frames = busy.frames_of_writes().await;
+        assert!(frames < half * WRITES * 3 / 2, "{frames} frames for {WRITES} writes and {voters} voters");
+
+        for _ in 0..WRITES {
+            busy.write(1).await;
+            assert!(busy.spares.iter().all(|&at| busy.lag(at) <= BATCH_ENTRIES_MAX as u64 + 1));
+        }
+
+        let leader = &busy.cluster.hosts[busy.leader].group;
+        leader.read_index_for_followers().await.expect("it leads");
+        assert!(busy.frames_of_writes().await >= 2 * half * WRITES);
+
+        busy.cluster.agree_all(leader.applied()).await;
+        busy.cluster.stop().await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stalled_disk_delays_one_write_briefly() {
+    let _simulation = simulate();
+    for stalls_leader in [false, true] {
+        let busy = BusyGroup::of(3).await;
+        busy.write_until_spare_lags().await;
+
+        let stalled = if stalls_leader { busy.leader } else { busy.needed[0] };
+        let mut pace = STALLING_PACE;
+        pace.write = Duration::ZERO;
+        busy.cluster.hosts[stalled].stall.writer_scope.set_pace(pace);
+
+        // A leader applies no entry that its log writer has not taken, so only its first write can succeed.
+        let durations = busy.write(if stalls_leader { 1 } else { WRITES }).await;
+        let usual = 8 * ROUND_TRIP;
+        assert!(durations[0] <= 2 * STALL_MAX + usual, "{durations:?}");
+        assert!(durations[1..].iter().all(|&duration| duration <= usual), "{durations:?}");
+        busy.cluster.stop().await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_spare_takes_over_the_leadership_by_a_transfer() {
+    let _simulation = simulate();
+    let busy = BusyGroup::of(3).await;
+    busy.write_until_spare_lags().await;
+
+    let spare = &busy.cluster.hosts[busy.spares[0]];
+    busy.cluster.hosts[busy.leader].group.transfer_leader(spare.replica).await.expect("it lags only a little");
+    assert_eq!(busy.cluster.leader().await, busy.spares[0]);
+    busy.cluster.stop().await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_voter_learns_that_it_has_refused_a_spare() {
+    let _simulation = simulate();
+    let busy = BusyGroup::of(3).await;
+    busy.write_until_spare_lags().await;
+    busy.cluster.isolate(busy.leader);
+
+    let hosts = &busy.cluster.hosts;
+    let gone = &hosts[busy.leader];
+    let needed = &hosts[busy.needed[0]].group;
+    assert!(runtime::timeout(STALL_MAX, needed.refuses_shorter_log()).await.is_none());
+
+    assert!(hosts[busy.spares[0]].group.take_over(gone.replica).await.expect("it runs"));
+    runtime::timeout(TIMEOUT, needed.refuses_shorter_log()).await.expect("its log is longer");
+
+    assert_eq!(busy.cluster.leader_among(&busy.cluster.others(busy.leader)).await, busy.needed[0]);
+    assert!(runtime::timeout(STALL_MAX, needed.refuses_shorter_log()).await.is_none(), "it has voted again");
+    busy.cluster.agree(&busy.cluster.others(busy.leader), gone.group.applied()).await;
+    busy.cluster.stop().await;
+}

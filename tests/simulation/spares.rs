@@ -1,0 +1,93 @@
+//! The leader of a busy shard is killed while a spare follower lacks acknowledged writes.
+//!
+//! The other follower must lead soon, even if it is the spare's turn to campaign first, and no write may be lost.
+
+use std::time::Duration;
+
+use trivet_base::runtime::{sleep, timeout};
+use trivet_base::types::ShardId;
+use trivet_client::Client;
+use trivet_raft::Status;
+
+use super::cluster::{Cluster, Member};
+use super::entropy::Random;
+use super::invariants::Watch;
+use super::nemesis::Nemesis;
+use super::network::Network;
+use super::plan::Plan;
+use super::run::{Report, form};
+use super::workload::TABLE;
+
+/// The nodes check themselves and choose their leaders in this time.
+const SETTLED_AFTER: Duration = Duration::from_secs(10);
+/// Time limit for a follower to become a spare.
+const BUSY_WITHIN: Duration = Duration::from_secs(30);
+/// Time limit for the election. The second voter's turn would come after 100 ms.
+const ELECTED_WITHIN: Duration = Duration::from_millis(80);
+/// The writer ends after this number of writes.
+const WRITES: u64 = 400;
+const STEP: Duration = Duration::from_millis(1);
+
+/// Runs the scenario.
+pub async fn phases(seed: u64, plan: &Plan, report: &Report) -> Result<(), String> {
+    let network = Network::new(Random::new(seed, 2), plan.weather);
+    let mut cluster = Cluster::start(plan, network, report.clone(), Random::new(seed, 3));
+    let mut watch = Watch::new(report.clone());
+    let mut nemesis = Nemesis::new(plan, Random::new(seed, 4), report.clone(), &cluster);
+    let (scope, client) = form(plan, &mut cluster, &mut watch, &mut nemesis, report).await?.remove(0);
+    sleep(SETTLED_AFTER).await;
+
+    let writer = scope.spawn(write_and_read(client));
+    let shard = shard_of_table(&cluster.members[0]).ok_or("the table has no shard")?;
+    let (leader, spare) = timeout(BUSY_WITHIN, lagging_spare(&cluster, shard)).await.ok_or("no follower is a spare")?;
+
+    // The positions 0, 1 and 2 add up to 3.
+    let needed = 3 - leader - spare;
+    let replica_of = |at: usize| status(&cluster.members[at], shard).map(|status| status.replica);
+    if replica_of(spare) < replica_of(needed) {
+        report.count("spares that campaigned first");
+    }
+    cluster.crash(leader);
+    let Member { id, address, .. } = &cluster.members[leader];
+    cluster.network.dies(*id, address, false);
+
+    sleep(ELECTED_WITHIN).await;
+    if !status(&cluster.members[needed], shard).is_some_and(|status| status.is_leader()) {
+        return Err(format!("the follower with the longest log does not lead after {ELECTED_WITHIN:?}"));
+    }
+    writer.await.map_err(|error| error.to_string())?
+}
+
+/// Writes one key after the other, and then reads them all.
+async fn write_and_read(client: Client) -> Result<(), String> {
+    let table = client.table(TABLE);
+    for number in 0..WRITES {
+        table.put(number.to_string(), "written").await.map_err(|error| format!("a write fails: {error}"))?;
+    }
+
+    for number in 0..WRITES {
+        let answer = table.get(number.to_string()).await.map_err(|error| format!("a read fails: {error}"))?;
+        answer.body.ok_or(format!("the acknowledged write {number} is lost"))?;
+    }
+    Ok(())
+}
+
+/// Waits until a follower lacks committed entries. Returns the positions of the leader and of that follower.
+async fn lagging_spare(cluster: &Cluster, shard: ShardId) -> (usize, usize) {
+    loop {
+        sleep(STEP).await;
+        let all: Vec<Status> = cluster.members.iter().filter_map(|member| status(member, shard)).collect();
+        let Some(leader) = all.iter().position(Status::is_leader) else { continue };
+        if let Some(spare) = all.iter().position(|follower| follower.last_log + 2 < all[leader].committed) {
+            return (leader, spare);
+        }
+    }
+}
+
+fn shard_of_table(member: &Member) -> Option<ShardId> {
+    Some(member.node()?.directory().table_by_name(TABLE)?.shards.iter().next()?.id)
+}
+
+fn status(member: &Member, shard: ShardId) -> Option<Status> {
+    Some(member.node()?.replicas().get(shard)?.group().status())
+}
