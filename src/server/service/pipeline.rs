@@ -216,14 +216,15 @@ impl<S: Stream<Item = Result<Arrivals, Status>> + Unpin> Pipeline<S> {
 
         let is_service = matches!(call.call, Some(v1::call::Call::Service(_)));
         let work = if is_service {
-            EntryWork::Service(self.services.clone(), Box::new(call))
+            let services = self.services.clone();
+            EntryWork::Service(Box::pin(async move { services.serve(call, at).await }))
         } else {
             EntryWork::Call(Box::new(call), self.address, self.permit.clone(), self.reads.clone())
         };
 
         let entry = StartedEntry { edge: self.edge.clone(), work, size, at };
         if is_service && own >= OWN_CALLS_MIN && own > handed_over {
-            self.helper.get_or_insert_with(StreamHelper::start).push(entry);
+            self.helper.get_or_insert_with(|| StreamHelper::start(CALLS_MAX)).push(entry);
         } else {
             self.running.push(serve_entry(entry));
         }

@@ -10,7 +10,6 @@ use futures::{FutureExt, StreamExt};
 use tokio::sync::mpsc;
 use trivet_base::runtime::spawn;
 
-use super::CALLS_MAX;
 use super::work::{FinishedEntry, StartedEntry, serve_entry};
 
 /// A stream runs this many calls itself before it uses a helper. With fewer, the hand-over would cost more than it saves.
@@ -29,9 +28,9 @@ pub(super) struct StreamHelper {
 }
 
 impl StreamHelper {
-    /// Starts the task.
-    pub fn start() -> StreamHelper {
-        let (started, entries) = mpsc::channel(CALLS_MAX);
+    /// Starts the task for a stream with at most `calls_max` calls.
+    pub fn start(calls_max: usize) -> StreamHelper {
+        let (started, entries) = mpsc::channel(calls_max);
         let (batches, finished) = mpsc::channel(1);
         spawn(serve_entries(entries, batches));
         StreamHelper { started, finished, batch: Vec::new().into_iter(), calls: 0 }

@@ -19,7 +19,6 @@ use super::gets::{BatchAnswers, GetBatch};
 use crate::service::deadline;
 use crate::service::edge::Edge;
 use crate::service::metrics::Method;
-use crate::service::orders::StreamServices;
 use crate::service::outbound::{ReadAccount, ReadOrigin, StreamShare};
 use crate::service::parts::{Recheck, SizeLimit};
 use crate::service::row_call::{ReadOptions, RowCall};
@@ -38,7 +37,7 @@ pub(super) enum EntryWork {
     /// Executes a call from this address. It is boxed, because its future keeps this value until the end.
     Call(Box<Call>, Option<IpAddr>, Option<Arc<Permit>>, StreamShare),
     /// Executes the call of another service.
-    Service(Arc<StreamServices>, Box<Call>),
+    Service(BoxFuture<'static, Answer>),
     /// Executes a batch of gets.
     Gets(Box<GetBatch>, Option<IpAddr>, Option<Arc<Permit>>),
     /// Measures how long calls wait for their turn.
@@ -118,9 +117,7 @@ pub(super) fn serve_entry(entry: StartedEntry) -> BoxFuture<'static, FinishedEnt
                 Err(shortage) => finished(EntryResult::Answer(ask_for_memory(form.id, shortage)), None),
             }
         }),
-        EntryWork::Service(services, call) => {
-            Box::pin(async move { finished(EntryResult::Answer(services.serve(*call, at).await), None) })
-        }
+        EntryWork::Service(serving) => Box::pin(async move { finished(EntryResult::Answer(serving.await), None) }),
         EntryWork::Gets(gets, address, permit) => {
             Box::pin(
                 async move { finished(EntryResult::Gets(gets.serve(&edge, address, permit).await), Some(Method::Get)) },
