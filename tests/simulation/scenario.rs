@@ -204,7 +204,8 @@ impl Scenario {
                 plan.faults.extend([Fault::Split, Fault::Merge, Fault::Move]);
                 plan
             }
-            Scenario::KilledBusyLeader => Plan { log: LogBounds::default(), ..plan.fast() },
+            // With equal latencies, no follower would respond after the commit.
+            Scenario::KilledBusyLeader => Plan { log: LogBounds::default(), ..plan.fast() }.latency_ms(0, 2),
             // With equal latencies, both other replicas vote before the candidate can win.
             Scenario::LostFirstCandidate => plan.faults(&[Fault::WipeFirstCandidate]).latency_ms(10, 10).sync_ms(0),
         }

@@ -4,6 +4,7 @@
 
 use std::time::Duration;
 
+use futures::future::try_join_all;
 use trivet_base::runtime::{sleep, timeout};
 use trivet_base::types::ShardId;
 use trivet_client::Client;
@@ -24,8 +25,10 @@ const SETTLED_AFTER: Duration = Duration::from_secs(10);
 const BUSY_WITHIN: Duration = Duration::from_secs(30);
 /// Time limit for the election. The second voter's turn would come after 100 ms.
 const ELECTED_WITHIN: Duration = Duration::from_millis(80);
-/// The writer ends after this number of writes.
-const WRITES: u64 = 400;
+/// With this many writers, the next entry follows each commit at once.
+const WRITERS: u64 = 8;
+/// Each writer ends after this number of writes.
+const WRITES: u64 = 100;
 const STEP: Duration = Duration::from_millis(1);
 
 /// Runs the scenario.
@@ -37,7 +40,7 @@ pub async fn phases(seed: u64, plan: &Plan, report: &Report) -> Result<(), Strin
     let (scope, client) = form(plan, &mut cluster, &mut watch, &mut nemesis, report).await?.remove(0);
     sleep(SETTLED_AFTER).await;
 
-    let writer = scope.spawn(write_and_read(client));
+    let writers = scope.spawn(try_join_all((0..WRITERS).map(|writer| write_and_read(client.clone(), writer))));
     let shard = shard_of_table(&cluster.members[0]).ok_or("the table has no shard")?;
     let (leader, spare) = timeout(BUSY_WITHIN, lagging_spare(&cluster, shard)).await.ok_or("no follower is a spare")?;
 
@@ -55,17 +58,18 @@ pub async fn phases(seed: u64, plan: &Plan, report: &Report) -> Result<(), Strin
     if !status(&cluster.members[needed], shard).is_some_and(|status| status.is_leader()) {
         return Err(format!("the follower with the longest log does not lead after {ELECTED_WITHIN:?}"));
     }
-    writer.await.map_err(|error| error.to_string())?
+    writers.await.map_err(|error| error.to_string())?.map(drop)
 }
 
 /// Writes one key after the other, and then reads them all.
-async fn write_and_read(client: Client) -> Result<(), String> {
+async fn write_and_read(client: Client, writer: u64) -> Result<(), String> {
     let table = client.table(TABLE);
-    for number in 0..WRITES {
+    let numbers = writer * WRITES..(writer + 1) * WRITES;
+    for number in numbers.clone() {
         table.put(number.to_string(), "written").await.map_err(|error| format!("a write fails: {error}"))?;
     }
 
-    for number in 0..WRITES {
+    for number in numbers {
         let answer = table.get(number.to_string()).await.map_err(|error| format!("a read fails: {error}"))?;
         answer.body.ok_or(format!("the acknowledged write {number} is lost"))?;
     }
