@@ -17,6 +17,7 @@ from .workloads import Calls, Workload
 BESIDE_ETCD = ("counts", "tail", "ycsb", "large")  # these groups share their servers and their data
 NAMES = (*BESIDE_ETCD, "fresh", "views", "long", "scale")
 PERIODS = 10  # of the group long
+FRESH_WARM_UP_SECONDS = 10  # at the default number of keys
 
 
 @dataclasses.dataclass
@@ -87,10 +88,12 @@ class Groups:
             for call, mix in (("get", "read"), ("put", "write")):
                 pair = [Series(Calls(f"{call}, {keys:,} fresh keys", keys, mix), store) for store in targets]
                 prepare(pair)
+                for one in pair:
+                    one.workload.run(one.store, FRESH_WARM_UP_SECONDS * keys / goals.LARGE_KEYS)
                 self.rounds().alternate(pair, traced=False)
                 self.add_rows(pair)
                 goals.add_ratio(self.results, f"{call}s on {keys:,} fresh keys ÷ etcd", "rate", pair,
-                                least=goals.FRESH_KEYS_RATIO, applies=keys == goals.LARGE_KEYS)
+                                least=goals.FRESH_KEYS_RATIOS[call], applies=keys == goals.LARGE_KEYS)
 
     def views(self) -> None:
         loads, nodes = orders.workloads(self.wanted.keys), []
