@@ -41,7 +41,10 @@ class OrderLoad:
 
 HOT_CHECKOUT = OrderLoad("hot checkout", "checkout", 1 / 4)
 LOADS = (OrderLoad("create", "create"), OrderLoad("pay", "pay"), OrderLoad("list", "list"), OrderLoad("job", "job", 1 / 2),
-         OrderLoad("job, Rust library", "job", 1 / 2, library=True), OrderLoad("job of one caller", "job", 1 / 32, callers=1), HOT_CHECKOUT)
+         OrderLoad("job, Rust library", "job", 1 / 2, library=True),
+         OrderLoad("job of 8 callers, Rust library", "job", 1 / 4, callers=8, library=True),
+         OrderLoad("job of one caller", "job", 1 / 32, callers=1),
+         OrderLoad("job of one caller, Rust library", "job", 1 / 32, callers=1, library=True), HOT_CHECKOUT)
 TWO_PHASES = OrderLoad("hot checkout in two phases", "checkout", 1 / 4)
 
 
