@@ -174,7 +174,7 @@ impl Cluster {
         let (engine, slot, network) = (member.engine.clone(), member.inside.clone(), self.network.clone());
         let (id, address, report) = (member.id, member.address.clone(), self.report.clone());
         let running = self.running.clone();
-        report.event(format_args!("node {id} starts"));
+        report.event(format_args!("node {id} starts, with a clock error of {} ms", member.skew_ms));
         scope.spawn(async move {
             // Create the clock inside the scope, because each scope has its own wall clock.
             let clock = Clock::steady();

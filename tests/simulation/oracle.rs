@@ -330,6 +330,17 @@ fn linearizable_reads(history: &History) -> Result<(), String> {
 /// How far a node's clock may be ahead of the others, in milliseconds, after the node has compared it with them over
 /// the network.
 const COMPARED_MS: u64 = 1_000;
+/// A node whose clock differs by more than this uses the majority's time.
+const CORRECTED_BEYOND_MS: i64 = 500;
+/// The error of that time: half of the longest round trip of a comparison.
+const CORRECTION_ERROR_MS: i64 = 250;
+
+/// The least and the greatest error of the time that a node uses. A delayed message can put a corrected time outside
+/// the range of all clocks.
+fn errors_of_time(Clocks { skews_ms: (least, most), .. }: Clocks) -> (i64, i64) {
+    let error = if most - least > CORRECTED_BEYOND_MS { CORRECTION_ERROR_MS } else { 0 };
+    (least - error, most + error)
+}
 
 /// No version may be ahead of all clocks, not counting the clocks that were hours off.
 fn no_version_of_the_future(history: &History, clocks: Clocks) -> Result<(), String> {
@@ -382,7 +393,8 @@ pub fn judge_read(
     let candidates = candidates(key, (*as_of, *at), versions, made_at, history);
     let wall = |micros: u64, skew: i64| clocks.began_ms.saturating_add_signed(skew) + micros / 1_000;
     // Bounds of the node's wall clock while it served the read.
-    let (least_ms, most_ms) = (wall(*from, clocks.skews_ms.0), wall(*at, clocks.skews_ms.1) + 1);
+    let (least_error, most_error) = errors_of_time(clocks);
+    let (least_ms, most_ms) = (wall(*from, least_error), wall(*at, most_error) + 1);
     let (least_ms, most_ms) = (least_ms.max(as_of.millis()), most_ms.max(as_of.millis()));
     let newest_ms = candidates.iter().flatten().map(|(timestamp, _)| timestamp.millis()).max().unwrap_or(0);
     let most_ms = most_ms.max(newest_ms);
