@@ -1,4 +1,6 @@
-//! What a leader's proposals and its followers' reads mean for the requests to these followers.
+//! Tracks how urgently the followers of a group need entries and the commit index.
+//!
+//! The streams to all followers share this state. Each uses it to decide what it may delay (`commit_delay`, `deferral`).
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -8,10 +10,11 @@ use trivet_base::runtime::Instant;
 
 use super::types::LogId;
 
-/// Spare followers get a batch after this many entries.
+/// Deferred followers get a batch after this many entries.
 pub const BATCH_ENTRIES_MAX: usize = 8;
-/// They also get one after this many bytes, so that a batch comes from the log's cache. Followers apply about as much at once,
-/// because a longer storage batch would delay their responses.
+/// The size at which a follower gets a batch to store or to apply, even if it has few entries.
+///
+/// A batch of this size is still in the leader's log cache, and does not keep the follower busy for long.
 pub const BATCH_BYTES_MAX: usize = 256 << 10;
 
 /// Says how soon the followers of a group need entries and the commit index.
@@ -21,13 +24,13 @@ pub struct FollowerNeeds {
     last_read: watch::Sender<Option<Instant>>,
     /// Whether the newest proposal is routine.
     is_routine: AtomicBool,
-    batch: Mutex<SpareBatch>,
+    batch: Mutex<DeferredBatch>,
     batch_due: watch::Sender<()>,
 }
 
-/// The entries that any follower was sent since the last batch of the spares was due.
+/// The next batch for the deferred followers: the entries that only the others have received.
 #[derive(Debug, Default)]
-struct SpareBatch {
+struct DeferredBatch {
     last: Option<LogId>,
     entries: usize,
     bytes: usize,
@@ -52,19 +55,19 @@ impl FollowerNeeds {
             return;
         }
 
-        *batch = SpareBatch { last: Some(last), entries: batch.entries + entries, bytes: batch.bytes + bytes };
+        *batch = DeferredBatch { last: Some(last), entries: batch.entries + entries, bytes: batch.bytes + bytes };
         if batch.entries >= BATCH_ENTRIES_MAX || batch.bytes >= BATCH_BYTES_MAX {
-            *batch = SpareBatch { last: Some(last), ..SpareBatch::default() };
+            *batch = DeferredBatch { last: Some(last), ..DeferredBatch::default() };
             self.end_pauses();
         }
     }
 
-    /// Sends the spare followers the entries that they lack.
+    /// Sends the deferred followers the entries that they lack.
     pub fn end_pauses(&self) {
         self.batch_due.send_replace(());
     }
 
-    /// Changes when the spare followers should get their next batch.
+    /// Changes when the deferred followers should get their next batch.
     pub fn batch_due(&self) -> watch::Receiver<()> {
         self.batch_due.subscribe()
     }

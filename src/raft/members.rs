@@ -14,8 +14,9 @@ use super::follower_needs::BATCH_ENTRIES_MAX;
 use super::group::Group;
 use super::types::{LogId, Membership, Metrics, TransferRequest, TypeConfig, Vote};
 
-/// Maximum number of entries by which the target of a transfer may lag. Even a replica that keeps up lacks about as
-/// many, because they are in flight or wait for its next batch. It receives them before it campaigns.
+/// Maximum number of entries by which the target of a transfer may lag. The target receives them before it campaigns.
+///
+/// Even a healthy follower lags: some entries are in flight, and a deferred follower also lacks its next batch.
 const TRANSFER_LAG_MAX: u64 = 16 + BATCH_ENTRIES_MAX as u64;
 
 type RaftWriteError = RaftError<TypeConfig, ClientWriteError<TypeConfig>>;
@@ -206,7 +207,7 @@ impl Group {
     }
 
     /// Waits until this replica has refused a candidate with a shorter log, and has voted for no other one since.
-    pub async fn refuses_shorter_log(&self) {
+    pub async fn await_refusal_of_shorter_log(&self) {
         let has_same_vote = |refused: &Option<Vote>| refused.is_some() && *refused == self.inner.log.promises().vote();
         let _ = self.inner.refused_under.subscribe().wait_for(has_same_vote).await;
     }

@@ -22,6 +22,7 @@ mod cluster;
 mod counters;
 mod crowd;
 mod cuts;
+mod deferral;
 mod driver;
 mod entropy;
 mod first_candidate;
@@ -43,7 +44,6 @@ mod rules;
 mod run;
 mod scenario;
 mod shop;
-mod spares;
 mod transactions;
 mod view_admin;
 mod views;
@@ -126,13 +126,17 @@ fn a_new_shard_survives_the_loss_of_its_first_candidate() {
     assert!(batch.count("first candidates wiped") > 0, "no seed caused the situation:\n{}", batch.report());
 }
 
-/// The leader of a busy shard is killed while a spare follower lacks entries.
+/// The leader of a busy shard is killed while a deferred follower lacks entries.
 #[test]
 #[ignore = "slice simulation"]
-fn a_spare_follower_does_not_delay_the_next_leader() {
+fn a_deferred_follower_does_not_delay_the_next_leader() {
     let batch = Batch::of(0..12).scenario(Scenario::KilledBusyLeader).run();
     assert!(batch.failures.is_empty(), "{}", batch.report());
-    assert!(batch.count("spares that campaigned first") > 0, "no seed caused the situation:\n{}", batch.report());
+    assert!(
+        batch.count("deferred followers that campaigned first") > 0,
+        "no seed caused the situation:\n{}",
+        batch.report()
+    );
 }
 
 /// Two runs of a seed produce the same trace, byte for byte.

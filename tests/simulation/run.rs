@@ -17,6 +17,7 @@ use trivet_wire::admin::NewTable;
 use super::cluster::Cluster;
 use super::crowd;
 use super::cuts;
+use super::deferral;
 use super::entropy::{self, Random};
 use super::flood;
 use super::follow::Follower;
@@ -33,7 +34,6 @@ use super::queue::Queueing;
 use super::rules::Ruling;
 use super::scenario::Scenario;
 use super::shop;
-use super::spares;
 use super::transactions::{self, stage::Transacting};
 use super::views::{self, stage::Clerks};
 use super::workload::{self, History, TABLE, Worker};
@@ -167,7 +167,7 @@ async fn simulate(seed: u64, scenario: Option<Scenario>) -> Verdict {
     let shown = plan.clone();
     let result = match (&plan.shop, &plan.cuts, &plan.owners) {
         _ if matches!(scenario, Some(Scenario::KilledBusyLeader)) => {
-            Box::pin(spares::phases(seed, &plan, &report)).await
+            Box::pin(deferral::phases(seed, &plan, &report)).await
         }
         (Some(shop), ..) => Box::pin(shop::stage::phases(seed, &plan, shop, &report)).await,
         (_, Some(cuts), _) => Box::pin(cuts::stage::phases(seed, &plan, cuts, &report)).await,

@@ -35,7 +35,7 @@ pub enum Scenario {
     Exposing(Bug),
     /// The first candidate of a new shard loses its disk after the other replicas have voted.
     LostFirstCandidate,
-    /// The leader of a busy shard is killed while a spare follower lacks entries.
+    /// The leader of a busy shard is killed while a deferred follower lacks entries.
     KilledBusyLeader,
     /// A link runs under the faults that the seed has drawn, and its shards split and merge.
     Link,

@@ -41,6 +41,7 @@ const CATCH_UP_STEP: Duration = Duration::from_millis(100);
 /// A replica that lacks at most this many log entries counts as up to date. It receives them in a few milliseconds.
 const CAUGHT_UP_ENTRIES: u64 = 256;
 /// The priority of a voter counts only if it lacks at most this many entries, because a transfer to it must succeed.
+/// This is more than the batch that a deferred follower lacks, and less than the lag that a transfer allows.
 const PRIORITY_LAG_MAX: u64 = 16;
 /// Timeout of the notification that this node stops.
 const NOTIFY_TIMEOUT: Duration = Duration::from_millis(250);

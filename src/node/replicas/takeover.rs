@@ -11,8 +11,8 @@
 //! only for candidates whose log is at least as long as its own. If several voters still campaign at the same time,
 //! they campaign again after random pauses.
 //!
-//! In a busy group, some followers lack the last entries. A voter that refuses such a candidate campaigns at once, without
-//! waiting for its turn. The refused one does not campaign again: it cannot win, and would only depose the winner.
+//! In a busy group, the first candidate may lack the last entries. A voter with a longer log refuses it, and campaigns at
+//! once. The first candidate then gives up, because another campaign would only depose the winner.
 //!
 //! If the node is in fact still running, this costs one election and nothing else. The votes of a majority still decide
 //! what is committed and which replica leads, and linearizable reads ask a majority each time. [`TakeoverLimit`] limits
@@ -229,7 +229,7 @@ impl Takeover {
         let turns = ranks.into_iter().map(|(rank, shards)| async move {
             let turn = began + RANK_WAIT * u32::try_from(rank).unwrap_or(u32::MAX);
             let elections = FuturesUnordered::from_iter(shards.into_iter().map(|(shard, leader)| async move {
-                timeout_at(turn, shard.group().refuses_shorter_log()).await;
+                timeout_at(turn, shard.group().await_refusal_of_shorter_log()).await;
                 (shard, leader)
             }));
             elections.for_each_concurrent(ELECTIONS_AT_ONCE_MAX, |(shard, leader)| campaign(shard, leader)).await;

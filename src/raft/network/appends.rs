@@ -22,7 +22,7 @@ use openraft::raft::{AppendError, AppendResult};
 use openraft::{OptionalSend, RPCTypes};
 use trivet_base::runtime::{self, Instant};
 
-use super::spare::{Pause, SparePause};
+use super::deferral::{Deferral, Pause};
 use super::{Network, PendingResponse, ReplicaClient, RpcError, Traffic, bad_response, rpc_error};
 use crate::commit_delay::CommitDelay;
 use crate::transport::{Kind, TransportError};
@@ -54,7 +54,7 @@ impl NetStreamAppend<TypeConfig> for ReplicaClient {
             has_matched: false,
             commit_delay: CommitDelay::new(self.network.follower_needs.clone()),
             commit_notice: None,
-            spare: SparePause::default(),
+            deferral: Deferral::default(),
         });
         std::future::ready(Ok(stream)).boxed()
     }
@@ -87,13 +87,13 @@ struct AppendStream<S> {
     /// A request that only announces a commit index, with a timer. It is sent when the timer expires, unless a request
     /// with entries comes first.
     commit_notice: Option<(AppendRequest, Timer)>,
-    spare: SparePause,
+    deferral: Deferral,
 }
 
 impl<S: Stream<Item = AppendRequest> + Unpin> AppendStream<S> {
-    /// Sends the available requests until the window is full, unless the follower is a paused spare.
+    /// Sends the available requests until the window is full, unless the leader has paused them (`deferral`).
     fn fill(&mut self, context: &mut Context<'_>) {
-        match self.spare.poll(context) {
+        match self.deferral.poll(context) {
             Pause::Lasts => return,
             Pause::HasEnded => self.commit_delay.note_pause(self.peer.network.clock.now()),
             Pause::None => {}
@@ -126,7 +126,7 @@ impl<S: Stream<Item = AppendRequest> + Unpin> AppendStream<S> {
         let can_wait = self.input.is_some() && self.commit_notice.is_none();
         if has_sent_entries && can_wait && self.commit_delay.is_busy_without_readers() {
             let Network { log, follower_needs, .. } = &self.peer.network;
-            self.spare.begin(log, follower_needs, context);
+            self.deferral.begin(log, follower_needs, context);
         }
     }
 
@@ -158,7 +158,7 @@ impl<S: Stream<Item = AppendRequest> + Unpin> AppendStream<S> {
 
         self.commit_delay.note_bytes(bytes);
         if let Some(last) = last_entry {
-            self.spare.note_sent(last.index);
+            self.deferral.note_sent(last.index);
             self.peer.network.follower_needs.note_sent(last, request.entries.len(), bytes);
         }
 
@@ -234,7 +234,7 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Stream for AppendStream<S> {
         if !matches!(&appended, Ok(Ok(matched)) if *matched == last) {
             this.end();
         } else if let Some(last) = last.filter(|_| last > previous) {
-            this.spare.note_acknowledged(last.index, &this.peer.network.log);
+            this.deferral.note_acknowledged(last.index, &this.peer.network.log);
         }
 
         // A conflict after a match means that the follower has processed two requests out of order, which can happen

@@ -5,7 +5,7 @@
 //! the message is reported as *unreachable*.
 
 mod appends;
-pub mod spare;
+pub mod deferral;
 
 use std::future::Future;
 use std::pin::pin;

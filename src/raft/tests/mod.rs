@@ -2,6 +2,7 @@
 //! stall or die, and a network whose links can fail. All tests run in simulated time.
 
 mod confirm;
+mod deferral;
 mod frames;
 mod hazards;
 mod initial_state;
@@ -10,7 +11,6 @@ mod log;
 mod members;
 mod recovery;
 mod snapshots;
-mod spares;
 mod suite;
 
 use std::collections::{BTreeMap, HashMap, HashSet};

@@ -1,10 +1,10 @@
 //! Sends the entries of a busy group in batches to the followers that no commit waits for.
 //!
-//! A commit needs only a majority. A follower whose response arrives after the commit is a *spare*: the leader pauses its
-//! requests, and then sends several entries in one. That saves both nodes most messages, and the follower most syncs.
+//! A commit needs only a majority. A follower whose response arrives after the commit is *deferred*: the leader pauses
+//! its requests, and then sends several entries in one. That saves both nodes most messages, and the follower most syncs.
 //!
 //! The followers that have completed a commit never pause, so a majority always gets the next entry at once. If that
-//! majority stalls, the pause ends. The spare's response then arrives before the commit, and it is a spare no longer.
+//! majority stalls, the pause ends. The deferred follower then responds before the commit, and so joins the majority.
 //!
 //! A pause only delays messages, as a network may. So no guarantee depends on it.
 
@@ -24,38 +24,41 @@ pub const STALL_MAX: Duration = Duration::from_millis(5);
 
 /// Whether the leader holds back its requests to a follower.
 pub enum Pause {
+    /// There is no pause.
     None,
+    /// The requests must wait.
     Lasts,
+    /// The pause has ended since the last poll.
     HasEnded,
 }
 
 /// Decides when the leader pauses its requests to one follower.
 #[derive(Default)]
-pub struct SparePause {
-    /// Whether the last entries that the follower has acknowledged were already committed.
-    is_spare: bool,
-    /// The index of the last entry that the follower was sent.
-    sent: u64,
+pub struct Deferral {
+    /// Whether the follower's last acknowledgement came after the commit.
+    is_deferred: bool,
+    /// The highest log index sent to the follower.
+    last_sent: u64,
     pause: Option<BoxFuture<'static, ()>>,
 }
 
-impl SparePause {
+impl Deferral {
     /// Records a request whose last entry has this index.
     pub fn note_sent(&mut self, index: u64) {
-        self.sent = index;
+        self.last_sent = index;
     }
 
     /// Records that the follower has acknowledged the entries up to `index`.
     pub fn note_acknowledged(&mut self, index: u64, log: &LogStore) {
-        self.is_spare = index <= log.promises().committed();
-        if !self.is_spare {
+        self.is_deferred = index <= log.promises().committed();
+        if !self.is_deferred {
             self.pause = None;
         }
     }
 
-    /// Begins a pause if the follower is a spare. One that still lacks committed entries catches up first.
+    /// Begins a pause if the follower is deferred, unless it must still catch up with committed entries.
     pub fn begin(&mut self, log: &LogStore, needs: &FollowerNeeds, context: &mut Context<'_>) {
-        if !self.is_spare || self.sent < log.promises().committed() {
+        if !self.is_deferred || self.last_sent < log.promises().committed() {
             return;
         }
 

@@ -8,16 +8,16 @@ use super::{Cluster, DISK_PACE, On, ROUND_TRIP, STALLING_PACE, TIMEOUT, simulate
 use crate::LogBounds;
 use crate::commit_delay::BUSY_REQUESTS;
 use crate::follower_needs::BATCH_ENTRIES_MAX;
-use crate::network::spare::STALL_MAX;
+use crate::network::deferral::STALL_MAX;
 
 const WRITES: u64 = 4 * BUSY_REQUESTS as u64;
 
-/// A busy group whose slower followers are its spares.
+/// A busy group whose slower followers are deferred.
 struct BusyGroup {
     cluster: Cluster,
     leader: usize,
     needed: Vec<usize>,
-    spares: Vec<usize>,
+    deferred: Vec<usize>,
 }
 
 impl BusyGroup {
@@ -25,17 +25,20 @@ impl BusyGroup {
         let cluster = Cluster::new(On::Memory, voters, 0, LogBounds::default()).await;
         let leader = cluster.leader().await;
         let mut needed = cluster.others(leader);
-        let spares = needed.split_off(needed.len() / 2);
+        let deferred = needed.split_off(needed.len() / 2);
 
         for host in &cluster.hosts {
             let mut pace = DISK_PACE;
             pace.write = Duration::ZERO;
-            pace.sync =
-                if spares.iter().any(|&at| cluster.hosts[at].node == host.node) { 3 * ROUND_TRIP } else { ROUND_TRIP };
+            pace.sync = if deferred.iter().any(|&at| cluster.hosts[at].node == host.node) {
+                3 * ROUND_TRIP
+            } else {
+                ROUND_TRIP
+            };
             host.stall.writer_scope.set_pace(pace);
         }
 
-        let busy = BusyGroup { cluster, leader, needed, spares };
+        let busy = BusyGroup { cluster, leader, needed, deferred };
         busy.write(WRITES).await;
         busy
     }
@@ -61,19 +64,19 @@ impl BusyGroup {
         self.cluster.hosts[self.leader].status().last_log - self.cluster.hosts[at].status().last_log
     }
 
-    async fn write_until_spare_lags(&self) {
+    async fn write_until_follower_lags(&self) {
         for _ in 0..WRITES {
-            if self.lag(self.spares[0]) > 2 {
+            if self.lag(self.deferred[0]) > 2 {
                 return;
             }
             self.write(1).await;
         }
-        panic!("the spare gets each entry at once");
+        panic!("the deferred follower gets each entry at once");
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn spares_get_their_entries_in_batches_unless_they_have_readers() {
+async fn deferred_followers_get_their_entries_in_batches_unless_they_have_readers() {
     let _simulation = simulate();
     for voters in [3, 5] {
         let busy = BusyGroup::of(voters).await;
@@ -83,7 +86,7 @@ async fn spares_get_their_entries_in_batches_unless_they_have_readers() {
 
         for _ in 0..WRITES {
             busy.write(1).await;
-            assert!(busy.spares.iter().all(|&at| busy.lag(at) <= BATCH_ENTRIES_MAX as u64 + 1));
+            assert!(busy.deferred.iter().all(|&at| busy.lag(at) <= BATCH_ENTRIES_MAX as u64 + 1));
         }
 
         let leader = &busy.cluster.hosts[busy.leader].group;
@@ -100,7 +103,7 @@ async fn a_stalled_disk_delays_one_write_briefly() {
     let _simulation = simulate();
     for stalls_leader in [false, true] {
         let busy = BusyGroup::of(3).await;
-        busy.write_until_spare_lags().await;
+        busy.write_until_follower_lags().await;
 
         let stalled = if stalls_leader { busy.leader } else { busy.needed[0] };
         let mut pace = STALLING_PACE;
@@ -117,34 +120,34 @@ async fn a_stalled_disk_delays_one_write_briefly() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_spare_takes_over_the_leadership_by_a_transfer() {
+async fn a_deferred_follower_takes_over_the_leadership_by_a_transfer() {
     let _simulation = simulate();
     let busy = BusyGroup::of(3).await;
-    busy.write_until_spare_lags().await;
+    busy.write_until_follower_lags().await;
 
-    let spare = &busy.cluster.hosts[busy.spares[0]];
-    busy.cluster.hosts[busy.leader].group.transfer_leader(spare.replica).await.expect("it lags only a little");
-    assert_eq!(busy.cluster.leader().await, busy.spares[0]);
+    let target = &busy.cluster.hosts[busy.deferred[0]];
+    busy.cluster.hosts[busy.leader].group.transfer_leader(target.replica).await.expect("it lags only a little");
+    assert_eq!(busy.cluster.leader().await, busy.deferred[0]);
     busy.cluster.stop().await;
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_voter_learns_that_it_has_refused_a_spare() {
+async fn a_voter_learns_that_it_has_refused_a_deferred_follower() {
     let _simulation = simulate();
     let busy = BusyGroup::of(3).await;
-    busy.write_until_spare_lags().await;
+    busy.write_until_follower_lags().await;
     busy.cluster.isolate(busy.leader);
 
     let hosts = &busy.cluster.hosts;
     let gone = &hosts[busy.leader];
     let needed = &hosts[busy.needed[0]].group;
-    assert!(runtime::timeout(STALL_MAX, needed.refuses_shorter_log()).await.is_none());
+    assert!(runtime::timeout(STALL_MAX, needed.await_refusal_of_shorter_log()).await.is_none());
 
-    assert!(hosts[busy.spares[0]].group.take_over(gone.replica).await.expect("it runs"));
-    runtime::timeout(TIMEOUT, needed.refuses_shorter_log()).await.expect("its log is longer");
+    assert!(hosts[busy.deferred[0]].group.take_over(gone.replica).await.expect("it runs"));
+    runtime::timeout(TIMEOUT, needed.await_refusal_of_shorter_log()).await.expect("its log is longer");
 
     assert_eq!(busy.cluster.leader_among(&busy.cluster.others(busy.leader)).await, busy.needed[0]);
-    assert!(runtime::timeout(STALL_MAX, needed.refuses_shorter_log()).await.is_none(), "it has voted again");
+    assert!(runtime::timeout(STALL_MAX, needed.await_refusal_of_shorter_log()).await.is_none(), "it has voted again");
     busy.cluster.agree(&busy.cluster.others(busy.leader), gone.group.applied()).await;
     busy.cluster.stop().await;
 }

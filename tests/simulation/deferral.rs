@@ -1,6 +1,6 @@
-//! The leader of a busy shard is killed while a spare follower lacks acknowledged writes.
+//! The leader of a busy shard is killed while a deferred follower lacks acknowledged writes.
 //!
-//! The other follower must lead soon, even if it is the spare's turn to campaign first, and no write may be lost.
+//! The other follower must lead soon, even if it is the deferred one's turn first, and no write may be lost.
 
 use std::time::Duration;
 
@@ -21,7 +21,7 @@ use super::workload::TABLE;
 
 /// The nodes check themselves and choose their leaders in this time.
 const SETTLED_AFTER: Duration = Duration::from_secs(10);
-/// Time limit for a follower to become a spare.
+/// Time limit for a follower to be deferred.
 const BUSY_WITHIN: Duration = Duration::from_secs(30);
 /// Time limit for the election. The second voter's turn would come after 100 ms.
 const ELECTED_WITHIN: Duration = Duration::from_millis(80);
@@ -42,13 +42,14 @@ pub async fn phases(seed: u64, plan: &Plan, report: &Report) -> Result<(), Strin
 
     let writers = scope.spawn(try_join_all((0..WRITERS).map(|writer| write_and_read(client.clone(), writer))));
     let shard = shard_of_table(&cluster.members[0]).ok_or("the table has no shard")?;
-    let (leader, spare) = timeout(BUSY_WITHIN, lagging_spare(&cluster, shard)).await.ok_or("no follower is a spare")?;
+    let (leader, deferred) =
+        timeout(BUSY_WITHIN, lagging_follower(&cluster, shard)).await.ok_or("no follower is deferred")?;
 
     // The positions 0, 1 and 2 add up to 3.
-    let needed = 3 - leader - spare;
+    let needed = 3 - leader - deferred;
     let replica_of = |at: usize| status(&cluster.members[at], shard).map(|status| status.replica);
-    if replica_of(spare) < replica_of(needed) {
-        report.count("spares that campaigned first");
+    if replica_of(deferred) < replica_of(needed) {
+        report.count("deferred followers that campaigned first");
     }
     cluster.crash(leader);
     let Member { id, address, .. } = &cluster.members[leader];
@@ -77,13 +78,13 @@ async fn write_and_read(client: Client, writer: u64) -> Result<(), String> {
 }
 
 /// Waits until a follower lacks committed entries. Returns the positions of the leader and of that follower.
-async fn lagging_spare(cluster: &Cluster, shard: ShardId) -> (usize, usize) {
+async fn lagging_follower(cluster: &Cluster, shard: ShardId) -> (usize, usize) {
     loop {
         sleep(STEP).await;
         let all: Vec<Status> = cluster.members.iter().filter_map(|member| status(member, shard)).collect();
         let Some(leader) = all.iter().position(Status::is_leader) else { continue };
-        if let Some(spare) = all.iter().position(|follower| follower.last_log + 2 < all[leader].committed) {
-            return (leader, spare);
+        if let Some(deferred) = all.iter().position(|follower| follower.last_log + 2 < all[leader].committed) {
+            return (leader, deferred);
         }
     }
 }
