@@ -3,7 +3,6 @@
 //! ```text
 //! Log    group (u64 BE) ‖ index (u64 BE)      one log entry
 //! Raft   'v' ‖ group (u64 BE)                 the vote
-//!        'c' ‖ group                          the committed index, which only earlier releases write
 //!        'p' ‖ group                          the last purged entry, with the state to continue from
 //!        'r' ‖ shard (u64 BE)                 the record of a replica on this node
 //!        'n' ‖ name                           a record of the node itself, such as its identity
@@ -60,11 +59,6 @@ pub fn vote(group: ShardId) -> Bytes {
     raft_key(b'v', group.0)
 }
 
-/// The key under which earlier releases store a group's committed index. It is removed with the replica.
-pub fn committed(group: ShardId) -> Bytes {
-    raft_key(b'c', group.0)
-}
-
 /// The key of the record of a group's last purged entry.
 pub fn purged(group: ShardId) -> Bytes {
     raft_key(b'p', group.0)
@@ -119,7 +113,6 @@ mod tests {
     #[test]
     fn storage_keys_of_the_raft_metadata_have_the_documented_format() {
         assert_eq!(&vote(ShardId(1))[..], b"v\0\0\0\0\0\0\0\x01");
-        assert_eq!(&committed(ShardId(2))[..], b"c\0\0\0\0\0\0\0\x02");
         assert_eq!(&purged(ShardId(3))[..], b"p\0\0\0\0\0\0\0\x03");
         assert_eq!(&replica(ShardId(4))[..], b"r\0\0\0\0\0\0\0\x04");
         assert_eq!(&node("identity")[..], b"nidentity");

@@ -164,7 +164,7 @@ impl Record {
     pub(crate) fn delete_log(&self, batch: &mut Batch) {
         let (start, end) = log_keys::entries_range(self.shard, 0, u64::MAX);
         batch.delete_range(Family::Log, start, end);
-        for key in [log_keys::vote(self.shard), log_keys::committed(self.shard), log_keys::purged(self.shard)] {
+        for key in [log_keys::vote(self.shard), log_keys::purged(self.shard)] {
             batch.delete(Family::Raft, key);
         }
     }
