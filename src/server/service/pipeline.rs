@@ -43,7 +43,7 @@ use tokio_util::sync::WaitForCancellationFutureOwned;
 use tonic::Status;
 use trivet_base::limits::Window;
 use trivet_base::runtime::{self, Instant};
-use trivet_base::types::{Error, Timestamp};
+use trivet_base::types::Timestamp;
 use trivet_node::security::Permit;
 use trivet_wire::proto::v1::{self, Answer, Call, PipelineResponse};
 use trivet_wire::{self as wire, to_failure, to_status};
@@ -445,11 +445,6 @@ impl<S: Stream<Item = Result<Arrivals, Status>> + Unpin> Stream for Pipeline<S> 
                 return Poll::Ready(Some(Ok(PipelineResponse { answers, window, rules, evacuated })));
             }
 
-            if this.helper.as_ref().is_some_and(StreamHelper::has_failed) {
-                let error =
-                    Error::internal("a task of this stream has failed: repeat its calls with the same request ids");
-                return Poll::Ready(Some(Err(to_status(&error))));
-            }
             if this.calls > 0 {
                 // The task is woken when a running call completes. Then it can also start calls that the limits have
                 // delayed.

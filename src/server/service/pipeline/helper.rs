@@ -14,7 +14,8 @@ use super::work::{FinishedEntry, StartedEntry, serve_entry};
 
 /// A stream runs this many calls itself before it uses a helper. With fewer, the hand-over would cost more than it saves.
 pub const OWN_CALLS_MIN: usize = 8;
-/// The helper hands over its answers when they reach this size. No budget counts them, so it then waits for the stream.
+/// The size at which a batch of answers is full. The helper stops while two batches wait, so a client that does not read
+/// cannot fill the node's memory.
 const BATCH_BYTES_MAX: usize = 64 << 10;
 
 /// The stream's side of its helper. Dropping it ends the task, and drops its calls.
@@ -36,23 +37,18 @@ impl StreamHelper {
         StreamHelper { started, finished, batch: Vec::new().into_iter(), calls: 0 }
     }
 
-    /// Hands a call over. The queue has space for all calls of a stream, so this fails only if the task has ended.
+    /// Hands a call over. The queue has space for all calls of a stream, and is closed only when the process ends.
     pub fn push(&mut self, entry: StartedEntry) {
         self.calls += 1;
         let _ = self.started.try_send(entry);
     }
 
-    /// The next call that has ended. `None` if the task has ended.
+    /// Polls for the next answer. Returns `None` only when the process ends.
     pub fn poll_finished(&mut self, context: &mut Context<'_>) -> Poll<Option<FinishedEntry>> {
         if self.batch.as_slice().is_empty() {
             self.batch = ready!(self.finished.poll_recv(context)).unwrap_or_default().into_iter();
         }
         Poll::Ready(self.batch.next().inspect(|_| self.calls -= 1))
-    }
-
-    /// Whether the task has ended by a panic, so that its calls get no answer.
-    pub fn has_failed(&self) -> bool {
-        self.finished.is_closed()
     }
 }
 
@@ -81,5 +77,47 @@ async fn serve_entries(mut entries: mpsc::Receiver<StartedEntry>, batches: mpsc:
         if batches.send(batch).await.is_err() {
             return;
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::future::poll_fn;
+    use std::sync::Arc;
+    use std::sync::atomic::{AtomicUsize, Ordering};
+    use std::time::Duration;
+
+    use trivet_base::runtime::{Clock, sleep};
+    use trivet_base::types::Limits;
+    use trivet_wire::proto::v1::{Answer, Failure, answer};
+
+    use super::super::work::EntryWork;
+    use super::*;
+    use crate::service::edge::Edge;
+    use crate::service::testing;
+
+    #[tokio::test(start_paused = true)]
+    async fn the_helper_stops_while_the_stream_takes_no_answers() {
+        const CALLS: usize = 32;
+        let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
+        let answered = Arc::new(AtomicUsize::new(0));
+
+        let mut helper = StreamHelper::start(CALLS);
+        for _ in 0..CALLS {
+            let answered = answered.clone();
+            let work = EntryWork::Service(Box::pin(async move {
+                answered.fetch_add(1, Ordering::Relaxed);
+                let failure = Failure { message: "x".repeat(BATCH_BYTES_MAX / 2), ..Failure::default() };
+                Answer { id: 0, answer: Some(answer::Answer::Failure(failure)) }
+            }));
+            helper.push(StartedEntry { edge: edge.clone(), work, size: 0, at: edge.clock().now() });
+        }
+        sleep(Duration::from_secs(1)).await;
+        assert_eq!(answered.load(Ordering::Relaxed), 4, "two batches of two answers");
+
+        for _ in 0..CALLS {
+            poll_fn(|context| helper.poll_finished(context)).await.expect("the helper continues");
+        }
+        assert_eq!(helper.calls, 0);
     }
 }
