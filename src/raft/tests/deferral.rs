@@ -11,6 +11,8 @@ use crate::follower_needs::BATCH_ENTRIES_MAX;
 use crate::network::deferral::STALL_MAX;
 
 const WRITES: u64 = 4 * BUSY_REQUESTS as u64;
+const USUAL_WRITE_MAX: Duration = ROUND_TRIP.saturating_mul(8);
+const DELAYED_WRITE_MAX: Duration = USUAL_WRITE_MAX.saturating_add(STALL_MAX.saturating_mul(2));
 
 /// A busy group whose slower followers are deferred.
 struct BusyGroup {
@@ -60,6 +62,12 @@ impl BusyGroup {
         self.cluster.net.faults.lock().frames - before
     }
 
+    fn stall(&self, at: usize) {
+        let mut pace = STALLING_PACE;
+        pace.write = Duration::ZERO;
+        self.cluster.hosts[at].stall.writer_scope.set_pace(pace);
+    }
+
     fn lag(&self, at: usize) -> u64 {
         self.cluster.hosts[self.leader].status().last_log - self.cluster.hosts[at].status().last_log
     }
@@ -99,22 +107,53 @@ async fn deferred_followers_get_their_entries_in_batches_unless_they_have_reader
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_stalled_disk_delays_one_write_briefly() {
+async fn a_stalled_or_lost_follower_of_the_majority_delays_one_write_briefly() {
     let _simulation = simulate();
-    for stalls_leader in [false, true] {
+    for is_lost in [false, true] {
         let busy = BusyGroup::of(3).await;
         busy.write_until_follower_lags().await;
+        if is_lost {
+            busy.cluster.isolate(busy.needed[0]);
+        } else {
+            busy.stall(busy.needed[0]);
+        }
 
-        let stalled = if stalls_leader { busy.leader } else { busy.needed[0] };
-        let mut pace = STALLING_PACE;
-        pace.write = Duration::ZERO;
-        busy.cluster.hosts[stalled].stall.writer_scope.set_pace(pace);
+        let durations = busy.write(WRITES).await;
+        assert!(durations[0] <= DELAYED_WRITE_MAX, "{durations:?}");
+        assert!(durations[1..].iter().all(|&duration| duration <= USUAL_WRITE_MAX), "{durations:?}");
+        busy.cluster.stop().await;
+    }
+}
 
-        // A leader applies no entry that its log writer has not taken, so only its first write can succeed.
-        let durations = busy.write(if stalls_leader { 1 } else { WRITES }).await;
-        let usual = 8 * ROUND_TRIP;
-        assert!(durations[0] <= 2 * STALL_MAX + usual, "{durations:?}");
-        assert!(durations[1..].iter().all(|&duration| duration <= usual), "{durations:?}");
+#[tokio::test(start_paused = true)]
+async fn the_followers_commit_a_write_while_the_disk_of_the_leader_stalls() {
+    let _simulation = simulate();
+    let busy = BusyGroup::of(3).await;
+    busy.write_until_follower_lags().await;
+    busy.stall(busy.leader);
+
+    // A leader applies no entry that its log writer has not taken, so only its first write can succeed.
+    let durations = busy.write(1).await;
+    assert!(durations[0] <= DELAYED_WRITE_MAX, "{durations:?}");
+    busy.cluster.stop().await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_write_is_lost_if_any_replica_loses_power_during_a_pause() {
+    let _simulation = simulate();
+    for crashed in 0..3 {
+        let mut busy = BusyGroup::of(3).await;
+        busy.write_until_follower_lags().await;
+        let acknowledged = busy.cluster.hosts[busy.leader].content();
+
+        busy.cluster.crash(crashed, true).await;
+        busy.cluster.leader_among(&busy.cluster.others(crashed)).await;
+        busy.cluster.restart(crashed).await;
+
+        let last = busy.cluster.write("last").await;
+        let mut content = busy.cluster.agree_all(last).await;
+        content.remove(&last);
+        assert_eq!(content, acknowledged);
         busy.cluster.stop().await;
     }
 }
