@@ -23,7 +23,7 @@ from .tables import markdown, number, progress
 from .workloads import MANY_CALLERS
 
 BASE = 11800  # port numbers start here
-RATE = 200
+HIGHEST_RATE_SECONDS = 60
 HISTORY = "10m"
 SHARD_ORDERS = 250_000  # the cluster would split larger shards during the import
 REST_SECONDS_MAX = 120
@@ -70,12 +70,36 @@ def create_tables(store: Store, orders: int) -> None:
     wait_for_views(store)
 
 
-def run_jobs(service: OrderService, wanted: argparse.Namespace) -> Iterator[Period]:
+def wait_for_rest(store: Store, results: Any) -> None:
+    """Earlier compactions would lower the highest rate, and make the first minutes expensive. Both would ease the goals."""
+    try:
+        counters.settle(store, REST_SECONDS_MAX)
+    except TimeoutError:
+        results.publish(f"The nodes were still busy after a rest of {REST_SECONDS_MAX} s.")
+
+
+def unused_numbers(service: OrderService) -> range:
+    return range(service.expected.orders, service.expected.orders + OPERATIONS_MAX)
+
+
+def half_of_highest_rate(service: OrderService, results: Any) -> int:
+    sample = service.bench("job", unused_numbers(service), MANY_CALLERS, service.store.cluster.nodes,
+                           f"--time={HIGHEST_RATE_SECONDS}s", *DEADLINE)
+    highest = sample.operations / sample.seconds
+    results.publish(f"Without a limit, the nodes reached {highest:,.0f} jobs a second for {HIGHEST_RATE_SECONDS} s. "
+                    "The run has half of that rate.")
+    return max(1, round(highest / 2))
+
+
+def run_jobs(service: OrderService, jobs_per_second: int, minutes: float) -> Iterator[Period]:
     """One client runs all jobs, so the load has no gaps. Its calls have the default deadline."""
     store = service.store
-    seconds = round(60 * wanted.steady_minutes)
-    numbers = range(wanted.steady_orders, wanted.steady_orders + OPERATIONS_MAX)
-    command = [*service.command("job", numbers, MANY_CALLERS, store.cluster.nodes), f"--rate={wanted.steady_rate}",
+    seconds = round(60 * minutes)
+    if seconds * jobs_per_second > OPERATIONS_MAX:
+        sys.exit(f"choose a --steady-rate and --steady-minutes for at most {OPERATIONS_MAX:,} jobs")
+
+    numbers = unused_numbers(service)
+    command = [*service.command("job", numbers, MANY_CALLERS, store.cluster.nodes), f"--rate={jobs_per_second}",
                f"--time={seconds}s", f"--report-every={max(1, seconds // PERIODS)}s"]
     client = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
     store.cluster.commands.append(client)
@@ -126,7 +150,7 @@ def chart_of(periods: Sequence[Period]) -> list[charts.Panel]:
     })
 
 
-def add_periods(periods: Sequence[Period], is_whole: bool, wanted: argparse.Namespace, results: Any) -> None:
+def add_periods(periods: Sequence[Period], is_whole: bool, jobs_per_second: int, wanted: argparse.Namespace, results: Any) -> None:
     minutes = wanted.steady_minutes
     applies = is_whole and minutes >= goals.STEADY_MINUTES and wanted.steady_orders >= goals.STEADY_ORDERS
     failed = stores.helpers.FAILURES.total()
@@ -136,7 +160,7 @@ def add_periods(periods: Sequence[Period], is_whole: bool, wanted: argparse.Name
 
     results.goal(f"processor time of a job in {late} ÷ in {early}", [ratio] if ratio else [], 2, "",
                  most=goals.STEADY_CPU_RATIO, applies=applies)
-    results.goal(f"reached share of {wanted.steady_rate:,} jobs a second", [rate(periods) / wanted.steady_rate], 2, "",
+    results.goal(f"reached share of {jobs_per_second:,} jobs a second", [rate(periods) / jobs_per_second], 2, "",
                  least=RATE_SHARE_MIN, applies=applies)
     results.goal("peak memory of a node, with the import", [peak], 0, " MiB", most=goals.STEADY_BUDGET_MIB, applies=applies)
     results.goal("failed calls", [failed], 0, "", most=0)
@@ -158,8 +182,8 @@ def check_totals(service: OrderService, results: Any) -> None:
 
 
 def run(wanted: argparse.Namespace, results: Any) -> None:
-    if wanted.steady_orders < LIST_ORDERS or 60 * wanted.steady_minutes * wanted.steady_rate > OPERATIONS_MAX:
-        sys.exit(f"choose at least {LIST_ORDERS} --steady-orders, and a rate and a length for at most {OPERATIONS_MAX:,} jobs")
+    if wanted.steady_orders < LIST_ORDERS:
+        sys.exit(f"choose at least {LIST_ORDERS} --steady-orders")
 
     budget = stores.settings(f"memory_mb={goals.STEADY_BUDGET_MIB}")
     with stores.trivet("Trivet", stores.helpers.find_or_build(), BASE, serve=budget) as store:
@@ -168,17 +192,15 @@ def run(wanted: argparse.Namespace, results: Any) -> None:
 
         create_tables(store, wanted.steady_orders)
         past_orders.load(service, wanted.steady_orders)
-        try:
-            # Compactions of the import would make the first minutes expensive, and so improve the ratio.
-            counters.settle(store, REST_SECONDS_MAX)
-        except TimeoutError:
-            results.publish(f"The nodes were still busy {REST_SECONDS_MAX} s after the import, when the jobs began.")
+        wait_for_rest(store, results)
+        jobs_per_second = wanted.steady_rate or half_of_highest_rate(service, results)
+        wait_for_rest(store, results)
         results.note(f"Before the jobs, a node took up to {memory.highest_peak(store):,.0f} MiB.")
 
         periods = []
         is_whole = False
         try:
-            for period in run_jobs(service, wanted):
+            for period in run_jobs(service, jobs_per_second, wanted.steady_minutes):
                 periods.append(period)
                 stores.helpers.keep(wanted.json, {"group": "steady", **dataclasses.asdict(period)})
                 progress(f"minute {period.minute:.1f}: {rate([period]):,.0f} jobs/s, {cost([period]):,.0f} µs, "
@@ -186,5 +208,5 @@ def run(wanted: argparse.Namespace, results: Any) -> None:
             is_whole = True
         finally:
             if periods:
-                add_periods(periods, is_whole, wanted, results)
+                add_periods(periods, is_whole, jobs_per_second, wanted, results)
         check_totals(service, results)
