@@ -11,6 +11,8 @@ use parking_lot::RwLock;
 use tokio::sync::Semaphore;
 use trivet_base::runtime::{Clock, spawn_blocking};
 
+use super::probes::Probes;
+
 /// A read from the kernel's cache takes less time than this.
 const SLOW_READ: Duration = Duration::from_micros(250);
 /// A slow read outweighs this many fast ones.
@@ -28,13 +30,20 @@ pub(crate) struct Device {
     score: AtomicU32,
     threads: Arc<Semaphore>,
     clock: Clock,
+    /// Whether the recent scans of state machines have found their blocks in memory.
+    pub(crate) scan_probes: Probes,
 }
 
 impl Device {
     /// A device that counts as slow until reads show otherwise.
     pub(crate) fn new() -> Arc<Device> {
         let threads = Arc::new(Semaphore::new(EXTRA_THREADS_MAX));
-        Arc::new(Device { score: AtomicU32::new(SCORE_MAX), threads, clock: Clock::system() })
+        Arc::new(Device {
+            score: AtomicU32::new(SCORE_MAX),
+            threads,
+            clock: Clock::system(),
+            scan_probes: Probes::default(),
+        })
     }
 
     /// Whether many recent reads have waited.

@@ -71,6 +71,7 @@ pub mod mvcc;
 mod pace;
 pub mod pairs;
 pub mod prefetch;
+mod probes;
 mod reader_limit;
 mod rocks;
 mod spill;

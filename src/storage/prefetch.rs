@@ -95,7 +95,17 @@ impl<'a> BatchReader<'a> {
 
     /// One page of the newest rows of `[start, end)`, expired ones included.
     pub fn page(&mut self, start: &[u8], end: &[u8], reverse: bool, limits: ScanLimits) -> Result<ScanResult> {
-        self.read(start, |tiers, tier| mvcc::scan_newest(tiers.reader, (start, end), reverse, limits, tier))
+        // A scan seeks in every file, so a failed attempt in the caches costs about as much as the scan of a fast device.
+        let fast_device = self.prefetcher.as_ref().map(|prefetcher| prefetcher.device).filter(|it| !it.is_slow());
+
+        self.read(start, |tiers, tier| {
+            let scan = || mvcc::scan_newest(tiers.reader, (start, end), reverse, limits, tier);
+            let Some(device) = fast_device.filter(|_| tier == Tier::Cache) else { return scan() };
+            match device.scan_probes.run(|| Ok(scan()?.map_or(Lookup::NeedsDisk, Lookup::Found)))? {
+                Lookup::Found(page) => Ok(Some(page)),
+                Lookup::Missing | Lookup::NeedsDisk => Ok(None),
+            }
+        })
     }
 
     /// Makes a read in the cheapest way. `attempt` returns `None` if its tier cannot answer.

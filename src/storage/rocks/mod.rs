@@ -23,7 +23,6 @@ mod directory;
 mod large_batch;
 mod mark;
 mod options;
-mod probes;
 mod reader;
 mod rows;
 mod segment;
@@ -49,12 +48,12 @@ use trivet_base::keyspace::{side, version};
 use trivet_base::types::{Level, Timestamp};
 
 use self::large_batch::{LARGE_BATCH_BYTES, LargeBatch};
-use self::probes::Probes;
 use self::reader::{BlockCaching, PointReads, RocksSnapshot};
 use self::rows::RowCache;
 use self::table::TableFile;
 use super::misses::Misses;
 use super::mvcc::{self, CachedPage, PageLookup, ScanLimits, Version};
+use super::probes::Probes;
 use super::{
     Batch, Cursor, Engine, Error, Family, Horizons, Lookup, Mutation, RESERVE_BYTES, RESERVE_PART, Ranges, Reader,
     Result, TableWriter, Tier, metrics, sweep,

@@ -4,6 +4,7 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use rocksdb::perf::{PerfContext, PerfMetric, PerfStatsLevel, set_perf_stats};
 use tempfile::TempDir;
 use trivet_base::keyspace::version;
 use trivet_base::runtime::planted::{self, Bug};
@@ -154,4 +155,32 @@ fn a_cold_key_that_counts_as_absent_is_found() {
 #[test]
 fn a_page_that_ends_with_its_cached_rows_is_found() {
     planted::assert_found(Bug::PartlyCachedPage, one_miss_fetches_the_planned_reads_and_warm_reads_need_no_plan);
+}
+
+/// The paused clock makes every read fast.
+#[tokio::test(start_paused = true)]
+async fn a_batch_scans_most_cold_pages_of_a_fast_device_once() {
+    let limits = mvcc::ScanLimits { rows_max: 10, bytes_max: usize::MAX, count_only: false };
+    let seeks_of = |mut reader: BatchReader<'_>| {
+        set_perf_stats(PerfStatsLevel::EnableCount);
+        let mut perf = PerfContext::default();
+        perf.reset();
+        for number in 0..KEYS {
+            let page = reader.page(&key(number), &key(number + 1), false, limits).unwrap();
+            assert_eq!(page.rows, [(key(number), stored(number, 5))]);
+        }
+        perf.metric(PerfMetric::SeekChildSeekCount)
+    };
+
+    let (_directory, store) = cold();
+    let single_scans = seeks_of(BatchReader::new(&*store));
+    assert!(single_scans >= KEYS);
+
+    let (_directory, store) = cold();
+    let device = &store.misses().unwrap().device;
+    while device.is_slow() {
+        device.timed(|| ());
+    }
+    let seeks = seeks_of(BatchReader::prefetching(&store, &|_| panic!("a fast device needs no plan")));
+    assert!(seeks < single_scans * 5 / 4, "{seeks} seeks, against {single_scans} for one scan of each page");
 }

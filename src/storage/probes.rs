@@ -1,11 +1,11 @@
-//! Decides whether a miss of the row cache first searches RocksDB's memory.
+//! Decides whether a read first searches RocksDB's memory.
 //!
-//! A successful search, or *probe*, saves the change to another thread. A failed one is repeated there, so its time is
+//! A successful search, or *probe*, shows that the read need not wait for the disk. A failed one is repeated, so its time is
 //! wasted. While most probes fail, only a sample of them runs, to notice when that changes.
 
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use super::super::{Lookup, Result};
+use super::{Lookup, Result};
 
 /// Probes stop when the failures exceed the successes by this number.
 const FAILURES_MAX: u32 = 16;
@@ -14,7 +14,7 @@ const SAMPLE_ONE_IN: u32 = 16;
 
 /// The recent results of probes. Concurrent probes may lose a result, which does no harm.
 #[derive(Default)]
-pub(super) struct Probes {
+pub(crate) struct Probes {
     /// Failures minus successes, from 0 to twice [`FAILURES_MAX`].
     failures: AtomicU32,
     skipped: AtomicU32,
