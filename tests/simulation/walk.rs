@@ -182,7 +182,9 @@ pub fn judge(
         for (key, version) in body {
             let found = Done { at: *at, shard: *shard, epoch: *epoch, as_of: *as_of, body: Some(version.clone()) };
             let (level, least, age) = (walking.level, Timestamp::ZERO, None);
-            let reading = Reading { from: *from, key: key.clone(), level, least, age, found };
+            // The snapshot decides about such a row, however late the scan began.
+            let from = if was_replaced_before_expiry(key, version, versions) { 0 } else { *from };
+            let reading = Reading { from, key: key.clone(), level, least, age, found };
             oracle::judge_read(&reading, versions, made_at, history, clocks)
                 .map_err(|why| format!("{why}: {reading:?}"))?;
         }
@@ -200,6 +202,12 @@ pub fn judge(
         }
     }
     Ok(())
+}
+
+/// Whether the next version of a key was written before this one expired, so that this one never did.
+fn was_replaced_before_expiry(key: &Bytes, version: &Versioned, versions: &Versions) -> bool {
+    let next = versions.get(key).and_then(|all| all.range(version.timestamp.next()..).next());
+    next.zip(version.expires_ms).is_some_and(|((written, _), expires_ms)| written.millis() < expires_ms)
 }
 
 /// The newest version of a key that was acknowledged before a given time.
