@@ -491,7 +491,10 @@ pub async fn recover(
 
         let nodes: Vec<_> = cluster.members.iter().map(|member| (member.id, member.node())).collect();
         let unready = nodes.iter().filter_map(|(id, node)| match node {
-            Some(node) => node.is_ready().err().map(|error| format!("node {id}: {error}")),
+            Some(node) => {
+                let ready = node.is_ready().and_then(|()| node.clock().check_uncontested());
+                ready.err().map(|error| format!("node {id}: {error}"))
+            }
             None => Some(format!("node {id} has not started")),
         });
         let mut problems: Vec<String> = unready.collect();
