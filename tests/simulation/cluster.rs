@@ -25,8 +25,9 @@ use super::run::Report;
 
 /// How long a node must be silent before its replicas are rebuilt elsewhere: longer than any single fault of a run.
 const REPLACE_LOST_AFTER: Duration = Duration::from_secs(20);
-/// Time limit for an orderly stop. After this time the process is killed.
-const STOP_TIMEOUT: Duration = Duration::from_secs(8);
+/// Time limit for an orderly stop. After this time the process is killed. A node may wait ten seconds for lagging replicas,
+/// and five for its transfers.
+const STOP_TIMEOUT: Duration = Duration::from_secs(18);
 
 /// One node of the cluster.
 pub struct Member {
