@@ -25,8 +25,8 @@ use super::run::Report;
 
 /// How long a node must be silent before its replicas are rebuilt elsewhere: longer than any single fault of a run.
 const REPLACE_LOST_AFTER: Duration = Duration::from_secs(20);
-/// Time limit for an orderly stop. After this time the process is killed. A node may wait ten seconds for lagging replicas,
-/// and five for its transfers.
+/// An orderly stop that takes longer fails the run. A node may wait 10 s for lagging replicas, and 5 s for other nodes to
+/// take its leaderships.
 const STOP_TIMEOUT: Duration = Duration::from_secs(18);
 
 /// One node of the cluster.

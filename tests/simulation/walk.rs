@@ -182,7 +182,8 @@ pub fn judge(
         for (key, version) in body {
             let found = Done { at: *at, shard: *shard, epoch: *epoch, as_of: *as_of, body: Some(version.clone()) };
             let (level, least, age) = (walking.level, Timestamp::ZERO, None);
-            // The snapshot decides about such a row, however late the scan began.
+            // A scan may show a value after its expiry if a write has replaced it in time. Dating the read back to the
+            // start of the run leaves only the check that the value was live at the snapshot.
             let from = if was_replaced_before_expiry(key, version, versions) { 0 } else { *from };
             let reading = Reading { from, key: key.clone(), level, least, age, found };
             oracle::judge_read(&reading, versions, made_at, history, clocks)
@@ -204,7 +205,7 @@ pub fn judge(
     Ok(())
 }
 
-/// Whether the next version of a key was written before this one expired, so that this one never did.
+/// Whether the key was written again before `version` expired.
 fn was_replaced_before_expiry(key: &Bytes, version: &Versioned, versions: &Versions) -> bool {
     let next = versions.get(key).and_then(|all| all.range(version.timestamp.next()..).next());
     next.zip(version.expires_ms).is_some_and(|((written, _), expires_ms)| written.millis() < expires_ms)
