@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use serde_json::Value;
+use trivet_base::keyspace::CursorCut;
 use trivet_base::types::{ReadLevel, ScanBounds, ScanRequest};
 use trivet_client::{Client, Scan};
 
@@ -67,6 +68,26 @@ async fn a_snapshot_of_a_quiet_table_lacks_the_rows_that_have_expired_since_its_
         remaining_values(begun(&client, ScanBounds::Tag("a".into()), ReadLevel::Linearizable).await).await,
         ["old"; 2]
     );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_snapshot_keeps_a_row_that_was_renewed_before_its_expiry() {
+    let (shop, client) = start("").await;
+    let table = client.table("t");
+    shop.run("put t {a}8 expires --ttl 8s").ok();
+    shop.run("put t {a}9 renewed --ttl 8s").ok();
+    let expires_ms = table.get("{a}9").await.unwrap().body.unwrap().expires_ms.unwrap();
+
+    let request = ScanRequest { bounds: ScanBounds::Tag("a".into()), rows_max: 3, ..ScanRequest::default() };
+    let cursor = table.scan_page(request.clone()).await.unwrap().body.cursor.unwrap();
+    let renewal = table.put("{a}9", "new").await.unwrap().body.timestamp;
+    assert!(renewal.millis() < expires_ms, "the machine is too slow for this test");
+    tokio::time::sleep(Duration::from_millis(expires_ms - renewal.millis() + 100)).await;
+
+    // This is the cursor of a scan that begins at the expiry, while the renewal is not applied yet.
+    let late = CursorCut { began_ms: Some(expires_ms), ..CursorCut::in_cursor(&cursor).unwrap() };
+    let cursor = Some(late.add_to(&CursorCut::remove_from(cursor)));
+    assert_eq!(remaining_values(table.scan_with(ScanRequest { cursor, ..request })).await, ["renewed"]);
 }
 
 /// The horizon moves every 30 seconds.
