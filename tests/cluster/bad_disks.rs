@@ -452,10 +452,10 @@ fn flip_bits(path: &Path, at: f64) {
     file.sync_all().expect("synced");
 }
 
-/// The length of a file up to its last byte that is not zero. The files are preallocated, so zeros follow.
+/// The length of a file without the zeros or the filler that follow its contents.
 fn used_length(path: &Path) -> u64 {
     let bytes = std::fs::read(path).expect("readable");
-    bytes.iter().rposition(|byte| *byte != 0).map_or(0, |last| last as u64 + 1)
+    bytes.iter().rposition(|byte| !matches!(byte, 0 | 0xFF)).map_or(0, |last| last as u64 + 1)
 }
 
 /// A small tmpfs, which is unmounted when this value is dropped.

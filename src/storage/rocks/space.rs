@@ -84,7 +84,7 @@ impl Rocks {
             if !self.fits(family, ReadTier::Memtable, most)? {
                 return Ok(false);
             }
-            self.db().flush_cf(self.database.family(family))?;
+            self.flush(family)?;
         }
         Ok(true)
     }
@@ -121,7 +121,7 @@ impl Rocks {
             nothing.delete(Family::Raft, Bytes::new());
             self.write(nothing)?;
             self.sync()?;
-            self.db().flush_cf(self.database.family(Family::Raft))?;
+            self.flush(Family::Raft)?;
         }
         Ok(())
     }
