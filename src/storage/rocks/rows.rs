@@ -65,8 +65,36 @@ pub(super) struct RowCache {
     hasher: DefaultHashBuilder,
     /// The number of the last write of any key.
     writes: AtomicU64,
-    /// By the last byte of a table's id: whether a scan has looked for a page. Writes to other tables skip their buckets.
-    has_pages: [AtomicBool; 256],
+    /// The tables in which a scan has looked for a page. Writes to other tables skip their buckets.
+    has_pages: TableFlags,
+    /// The tables of which a row was cached. Writes to other tables skip the search for their row. A flag is set and read
+    /// under the lock of the row's segment.
+    has_rows: TableFlags,
+}
+
+/// A flag for each table. Tables whose ids end with the same byte share one.
+struct TableFlags([AtomicBool; 256]);
+
+impl TableFlags {
+    fn new() -> TableFlags {
+        TableFlags([const { AtomicBool::new(false) }; 256])
+    }
+
+    fn flag(&self, key: &[u8]) -> &AtomicBool {
+        &self.0[key.get(size_of::<u32>() - 1).copied().map_or(0, usize::from)]
+    }
+
+    /// Whether the flag of this key's table is set.
+    fn is_set(&self, key: &[u8]) -> bool {
+        self.flag(key).load(Ordering::SeqCst)
+    }
+
+    /// Sets the flag of this key's table. It writes only once, so that all cores keep the flags in their caches.
+    fn set(&self, key: &[u8]) {
+        if !self.is_set(key) {
+            self.flag(key).store(true, Ordering::SeqCst);
+        }
+    }
 }
 
 impl RowCache {
@@ -74,8 +102,13 @@ impl RowCache {
     pub(super) fn new(bytes: usize) -> RowCache {
         let count = (bytes / SEGMENT_BYTES_MIN).clamp(1, SEGMENTS_MAX);
         let segments = (0..count).map(|_| Mutex::new(Segment::new(bytes / count))).collect();
-        let has_pages = [const { AtomicBool::new(false) }; 256];
-        RowCache { segments, hasher: DefaultHashBuilder::default(), writes: AtomicU64::new(0), has_pages }
+        RowCache {
+            segments,
+            hasher: DefaultHashBuilder::default(),
+            writes: AtomicU64::new(0),
+            has_pages: TableFlags::new(),
+            has_rows: TableFlags::new(),
+        }
     }
 
     /// Locks the segment of an encoded key. Also returns the index of the key's write counter.
@@ -130,6 +163,7 @@ impl RowCache {
                 // After a concurrent write, the row may be outdated and must not be cached.
                 let (mut segment, counter) = self.lock(prefix);
                 if segment.writes[counter] == writes {
+                    self.has_rows.set(prefix);
                     segment.put(prefix, &row.0, &row.1);
                 }
                 row
@@ -145,9 +179,7 @@ impl RowCache {
         let bucket = bucket_of(range.0).filter(|bucket| range.1.starts_with(&bucket[..BUCKET_BYTES]))?;
 
         // A writer that has not seen this flag has already written to RocksDB, so the scan finds its rows there.
-        if !self.table_flag(&bucket).load(Ordering::SeqCst) {
-            self.table_flag(&bucket).store(true, Ordering::SeqCst);
-        }
+        self.has_pages.set(&bucket);
 
         let (mut segment, counter) = self.lock(&bucket);
         let found = segment.read_page(&bucket, range, |page| page.read(at, limits));
@@ -163,16 +195,10 @@ impl RowCache {
         }
     }
 
-    fn table_flag(&self, bucket: &BucketKey) -> &AtomicBool {
-        &self.has_pages[usize::from(bucket[size_of::<u32>() - 1])]
-    }
-
     /// Updates the pages that cover a data key. `stored` is its new value, or `None` if it was removed.
     fn write_to_pages(&self, key: &[u8], stored: Option<&Bytes>) {
         let Some((prefix, timestamp)) = version::split(key) else { return };
-        let Some(bucket) = bucket_of(prefix).filter(|bucket| self.table_flag(bucket).load(Ordering::SeqCst)) else {
-            return;
-        };
+        let Some(bucket) = bucket_of(prefix).filter(|bucket| self.has_pages.is_set(bucket)) else { return };
         self.lock_for_write(&bucket).update_pages(&bucket, |page| {
             !page.covers(prefix) || stored.is_some_and(|stored| page.write(prefix, timestamp, stored))
         });
@@ -233,6 +259,12 @@ impl RowCache {
     fn put_version(&self, key: &[u8], stored: &[u8], is_created: bool) {
         let Some((prefix, _)) = version::split(key) else { return };
         let mut segment = self.lock_for_write(prefix);
+        if is_created {
+            self.has_rows.set(prefix);
+        } else if !self.has_rows.is_set(prefix) {
+            return;
+        }
+
         // The lower data key belongs to the newer version, because keys contain inverted timestamps.
         if is_created || segment.get(prefix).is_some_and(|old| *key <= old[..key.len()]) {
             segment.put(prefix, key, stored);
