@@ -138,7 +138,10 @@ impl Transactions {
                 .inspect(|_| self.paths.carrier.increment(1));
         }
 
-        self.in_two_phases(shard, whole, shards, deadline).await.inspect(|_| self.paths.phases.increment(1))
+        // Boxed, so that the two cheaper paths do not copy its large future.
+        let outcome = Box::pin(self.in_two_phases(shard, whole, shards, deadline)).await?;
+        self.paths.phases.increment(1);
+        Ok(outcome)
     }
 
     /// The local replicas of the other shards, if they are all guests of the same carrier as `shard`.
