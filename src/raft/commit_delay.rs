@@ -28,7 +28,8 @@ const LONG_DELAY: Duration = Duration::from_millis(20);
 ///
 /// A read at a follower that does not get its version in time asks for a read index, which ends the repeats.
 pub(super) const REPEAT_MAX: Duration = Duration::from_millis(50);
-/// A group is busy after this many requests with entries, each within [`LONG_DELAY`] of the one before.
+/// A group is busy after this many requests with entries, each within [`LONG_DELAY`] of the one before or of its
+/// acknowledgement. So a group whose entries take long counts as busy too, if they follow each other without a rest.
 pub(super) const BUSY_REQUESTS: u32 = 32;
 /// How long followers count as having readers after one has asked for a read index.
 const READERS_EXPECTED: Duration = Duration::from_secs(10);
@@ -47,6 +48,8 @@ const GAPS_AVERAGED: u32 = 8;
 pub struct CommitDelay {
     needs: Arc<FollowerNeeds>,
     last: Option<Instant>,
+    /// When the follower last acknowledged entries.
+    acknowledged: Option<Instant>,
     busy_requests: u32,
     steady_requests: u32,
     mean_gap: Duration,
@@ -62,6 +65,7 @@ impl CommitDelay {
         CommitDelay {
             needs,
             last: None,
+            acknowledged: None,
             busy_requests: 0,
             steady_requests: 0,
             mean_gap: Duration::ZERO,
@@ -72,8 +76,10 @@ impl CommitDelay {
 
     /// Records a request with entries.
     pub fn note_entries(&mut self, now: Instant) {
-        let gap = self.last.replace(now).map_or(Duration::MAX, |last| now.saturating_duration_since(last));
-        self.busy_requests = if gap < LONG_DELAY { self.busy_requests.saturating_add(1) } else { 1 };
+        let since = |time: Option<Instant>| time.map_or(Duration::MAX, |time| now.saturating_duration_since(time));
+        let gap = since(self.last.replace(now));
+        let rest = gap.min(since(self.acknowledged));
+        self.busy_requests = if rest < LONG_DELAY { self.busy_requests.saturating_add(1) } else { 1 };
 
         if gap < STEADY_GAP_MAX {
             self.steady_requests = self.steady_requests.saturating_add(1);
@@ -81,6 +87,11 @@ impl CommitDelay {
         } else {
             self.steady_requests = 1;
         }
+    }
+
+    /// Records that the follower has acknowledged entries.
+    pub fn note_acknowledged(&mut self, now: Instant) {
+        self.acknowledged = Some(now);
     }
 
     /// Records that the leader has paused its requests until now. That time is no gap between writes.
@@ -176,6 +187,20 @@ mod tests {
         assert_eq!(after(&mut delay, BUSY_REQUESTS, Duration::ZERO), SHORT_DELAY);
         after(&mut delay, 1, READERS_EXPECTED);
         assert_eq!(after(&mut delay, BUSY_REQUESTS, Duration::ZERO), LONG_DELAY);
+    }
+
+    #[test]
+    fn slow_entries_that_follow_each_other_without_a_rest_make_a_group_busy() {
+        for (rest, expected) in [(SHORT_DELAY, LONG_DELAY), (LONG_DELAY, SHORT_DELAY)] {
+            let mut delay = CommitDelay::new(Arc::default());
+            let mut now = Clock::system().now();
+            for _ in 0..BUSY_REQUESTS {
+                delay.note_entries(now);
+                delay.note_acknowledged(now + SLOW_GAP);
+                now += SLOW_GAP + rest;
+            }
+            assert_eq!(delay.duration(), Some(expected));
+        }
     }
 
     #[test]

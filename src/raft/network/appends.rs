@@ -65,6 +65,7 @@ struct AppendInFlight {
     previous: Option<LogId>,
     last: Option<LogId>,
     bytes: usize,
+    sent: Instant,
     answer: PendingResponse,
 }
 
@@ -163,7 +164,7 @@ impl<S: Stream<Item = AppendRequest> + Unpin> AppendStream<S> {
         }
 
         self.bytes += bytes;
-        self.in_flight.push_back(AppendInFlight { previous, last, bytes, answer });
+        self.in_flight.push_back(AppendInFlight { previous, last, bytes, sent: now, answer });
         if self.deadline.is_none() {
             self.reset_deadline();
         }
@@ -222,7 +223,7 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Stream for AppendStream<S> {
             return Poll::Pending;
         };
 
-        let AppendInFlight { previous, last, bytes, .. } =
+        let AppendInFlight { previous, last, bytes, sent, .. } =
             this.in_flight.pop_front().expect("the queue was just found not to be empty");
         this.bytes -= bytes;
         this.reset_deadline();
@@ -234,7 +235,10 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Stream for AppendStream<S> {
         if !matches!(&appended, Ok(Ok(matched)) if *matched == last) {
             this.end();
         } else if let Some(last) = last.filter(|_| last > previous) {
-            this.deferral.note_acknowledged(last.index, &this.peer.network.log);
+            let Network { clock, log, .. } = &this.peer.network;
+            let now = clock.now();
+            this.commit_delay.note_acknowledged(now);
+            this.deferral.note_acknowledged(last.index, now.saturating_duration_since(sent), log);
         }
 
         // A conflict after a match means that the follower has processed two requests out of order, which can happen

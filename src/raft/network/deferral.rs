@@ -18,9 +18,15 @@ use trivet_base::runtime;
 use crate::follower_needs::FollowerNeeds;
 use crate::log::LogStore;
 
-/// A pause ends when the group has committed nothing for this long. So a stalled disk or a lost follower delays a write by
-/// at most twice this time.
-pub const STALL_MAX: Duration = Duration::from_millis(5);
+/// A group has *stalled* if it has committed nothing for this many round trips of the deferred follower. That ends a pause,
+/// so a stalled disk or a lost follower delays a write by at most twice that time.
+///
+/// A fixed time would end every pause in a group with slow disks or long distances.
+pub const STALL_ROUND_TRIPS: u32 = 3;
+/// The shortest time that counts as a stall.
+pub const STALL_MIN: Duration = Duration::from_millis(5);
+/// This time counts as a stall, however slow the follower is.
+pub const STALL_MAX: Duration = Duration::from_millis(40);
 
 /// Whether the leader holds back its requests to a follower.
 pub enum Pause {
@@ -39,6 +45,8 @@ pub struct Deferral {
     is_deferred: bool,
     /// The highest log index sent to the follower.
     last_sent: u64,
+    /// How long the follower's last acknowledgement took.
+    round_trip: Duration,
     pause: Option<BoxFuture<'static, ()>>,
 }
 
@@ -48,8 +56,9 @@ impl Deferral {
         self.last_sent = index;
     }
 
-    /// Records that the follower has acknowledged the entries up to `index`.
-    pub fn note_acknowledged(&mut self, index: u64, log: &LogStore) {
+    /// Records that the follower has acknowledged the entries up to `index`, this long after their request.
+    pub fn note_acknowledged(&mut self, index: u64, round_trip: Duration, log: &LogStore) {
+        self.round_trip = round_trip;
         self.is_deferred = index <= log.promises().committed();
         if !self.is_deferred {
             self.pause = None;
@@ -64,10 +73,11 @@ impl Deferral {
 
         let log = log.clone();
         let mut batch_due = needs.batch_due();
+        let stall = self.round_trip.saturating_mul(STALL_ROUND_TRIPS).clamp(STALL_MIN, STALL_MAX);
         let pause = async move {
             loop {
                 let committed = log.promises().committed();
-                let is_due = runtime::timeout(STALL_MAX, batch_due.changed()).await.is_some();
+                let is_due = runtime::timeout(stall, batch_due.changed()).await.is_some();
                 if is_due || log.promises().committed() == committed {
                     return;
                 }

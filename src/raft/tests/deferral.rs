@@ -8,11 +8,14 @@ use super::{Cluster, DISK_PACE, On, ROUND_TRIP, STALLING_PACE, TIMEOUT, simulate
 use crate::LogBounds;
 use crate::commit_delay::BUSY_REQUESTS;
 use crate::follower_needs::BATCH_ENTRIES_MAX;
-use crate::network::deferral::STALL_MAX;
+use crate::network::deferral::{STALL_MAX, STALL_MIN, STALL_ROUND_TRIPS};
 
 const WRITES: u64 = 4 * BUSY_REQUESTS as u64;
 const USUAL_WRITE_MAX: Duration = ROUND_TRIP.saturating_mul(8);
-const DELAYED_WRITE_MAX: Duration = USUAL_WRITE_MAX.saturating_add(STALL_MAX.saturating_mul(2));
+/// The deferred followers of [`BusyGroup::of`] take up to this long for a sync.
+const DEFERRED_SYNC: Duration = ROUND_TRIP.saturating_mul(3);
+const STALL: Duration = DEFERRED_SYNC.saturating_add(ROUND_TRIP).saturating_mul(STALL_ROUND_TRIPS);
+const DELAYED_WRITE_MAX: Duration = USUAL_WRITE_MAX.saturating_add(STALL.saturating_mul(2));
 
 /// A busy group whose slower followers are deferred.
 struct BusyGroup {
@@ -24,6 +27,11 @@ struct BusyGroup {
 
 impl BusyGroup {
     async fn of(voters: u64) -> BusyGroup {
+        BusyGroup::with_syncs(voters, ROUND_TRIP, DEFERRED_SYNC).await
+    }
+
+    /// The arguments are the longest syncs of the majority, and of the other followers.
+    async fn with_syncs(voters: u64, needed_sync: Duration, deferred_sync: Duration) -> BusyGroup {
         let cluster = Cluster::new(On::Memory, voters, 0, LogBounds::default()).await;
         let leader = cluster.leader().await;
         let mut needed = cluster.others(leader);
@@ -33,9 +41,9 @@ impl BusyGroup {
             let mut pace = DISK_PACE;
             pace.write = Duration::ZERO;
             pace.sync = if deferred.iter().any(|&at| cluster.hosts[at].node == host.node) {
-                3 * ROUND_TRIP
+                deferred_sync
             } else {
-                ROUND_TRIP
+                needed_sync
             };
             host.stall.writer_scope.set_pace(pace);
         }
@@ -104,6 +112,21 @@ async fn deferred_followers_get_their_entries_in_batches_unless_they_have_reader
         busy.cluster.agree_all(leader.applied()).await;
         busy.cluster.stop().await;
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_group_with_slow_disks_also_defers_a_follower() {
+    let _simulation = simulate();
+    let slowest_sync = 36 * ROUND_TRIP;
+    let busy = BusyGroup::with_syncs(3, 12 * ROUND_TRIP, slowest_sync).await;
+    let frames = busy.frames_of_writes().await;
+    assert!(frames < WRITES * 7 / 4, "{frames} frames for {WRITES} writes");
+
+    busy.write_until_follower_lags().await;
+    busy.cluster.isolate(busy.needed[0]);
+    let durations = busy.write(1).await;
+    assert!(durations[0] <= USUAL_WRITE_MAX + 2 * (STALL_MAX + slowest_sync), "{durations:?}");
+    busy.cluster.stop().await;
 }
 
 #[tokio::test(start_paused = true)]
@@ -180,13 +203,13 @@ async fn a_voter_learns_that_it_has_refused_a_deferred_follower() {
     let hosts = &busy.cluster.hosts;
     let gone = &hosts[busy.leader];
     let needed = &hosts[busy.needed[0]].group;
-    assert!(runtime::timeout(STALL_MAX, needed.await_refusal_of_shorter_log()).await.is_none());
+    assert!(runtime::timeout(STALL_MIN, needed.await_refusal_of_shorter_log()).await.is_none());
 
     assert!(hosts[busy.deferred[0]].group.take_over(gone.replica).await.expect("it runs"));
     runtime::timeout(TIMEOUT, needed.await_refusal_of_shorter_log()).await.expect("its log is longer");
 
     assert_eq!(busy.cluster.leader_among(&busy.cluster.others(busy.leader)).await, busy.needed[0]);
-    assert!(runtime::timeout(STALL_MAX, needed.await_refusal_of_shorter_log()).await.is_none(), "it has voted again");
+    assert!(runtime::timeout(STALL_MIN, needed.await_refusal_of_shorter_log()).await.is_none(), "it has voted again");
     busy.cluster.agree(&busy.cluster.others(busy.leader), gone.group.applied()).await;
     busy.cluster.stop().await;
 }
