@@ -16,7 +16,7 @@ use std::time::Duration;
 use clap::Subcommand;
 use trivet_base::runtime::random_u64;
 use trivet_base::types::{Answer, Kind, Timestamp};
-use trivet_client::orders::schema::{self, ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, SetUp};
+use trivet_client::orders::schema::{self, ORDERS, ORDERS_ARCHIVE, SetUp};
 use trivet_client::orders::{ARCHIVE_LIMIT_MAX, Amount, ArchiveParams, Archived, Item, NewOrder, Orders, Status};
 use trivet_client::orders::{Created, Found, Move, OwnFields, Submission, TransitionParams, Update, new_request_id};
 use trivet_orders::PLAUSIBLE_TIMES_MS;
@@ -388,10 +388,7 @@ fn with_refusal<T>(result: trivet_base::types::Result<T>, id: &str, global: &Glo
 
 async fn create(args: CreateOrCredit, global: &Global) -> Ended {
     let (new, fields) = args.order.into_order()?;
-    let client = global.connect().await?;
-    rights::require_writes(&client, &[ORDER_KEYS, ORDERS]).await?;
-
-    let orders = Orders::new(client);
+    let orders = connect(global).await?;
     let created = match args.credit_note {
         true => orders.create_credit_note(&new, &fields).await,
         false => orders.create_with(&new, &fields).await,
