@@ -8,7 +8,7 @@
 //! This module adds to RocksDB:
 //!
 //! - the mark: a stored position that reveals when the log has lost durable records (`mark.rs`);
-//! - a filler after the log's records, which makes syncs faster (`log_filler.rs`);
+//! - the preparation of the log's file ahead of its records, which makes small syncs faster (`log_preparer.rs`);
 //! - the store's directory, with a precise error when it cannot be opened (`directory.rs`);
 //! - lasting failures: after a failed sync, all writes and syncs fail, so the log writer ends the process;
 //! - the trimming of history (`../filter.rs`);
@@ -22,7 +22,7 @@
 mod background;
 mod directory;
 mod large_batch;
-pub(crate) mod log_filler;
+pub(crate) mod log_preparer;
 mod mark;
 mod options;
 mod reader;
@@ -50,7 +50,7 @@ use trivet_base::keyspace::{side, version};
 use trivet_base::types::{Level, Timestamp};
 
 use self::large_batch::{LARGE_BATCH_BYTES, LargeBatch};
-use self::log_filler::LogFiller;
+use self::log_preparer::LogPreparer;
 use self::reader::{BlockCaching, PointReads, RocksSnapshot};
 use self::rows::RowCache;
 use self::table::TableFile;
@@ -96,7 +96,7 @@ enum Access {
 pub struct Rocks {
     reads: PointReads,
     writes: WriteOptions,
-    filler: LogFiller,
+    preparer: LogPreparer,
     rows: RowCache,
     live_keys: mvcc::LiveKeys,
     probes: Probes,
@@ -167,7 +167,7 @@ impl Rocks {
         Ok(Arc::new(Rocks {
             reads: PointReads::new(None),
             writes,
-            filler: LogFiller::new(directory.database()),
+            preparer: LogPreparer::new(directory.database()),
             rows: RowCache::new(options.row_cache_bytes),
             live_keys: mvcc::LiveKeys::new(mvcc::IndexThresholds::USUAL),
             probes: Probes::default(),
@@ -218,7 +218,7 @@ impl Rocks {
 
     /// Writes the memtables of a family to a file.
     fn flush(&self, family: Family) -> Result<()> {
-        Ok(self.filler.paused(|| self.db().flush_cf(self.database.family(family)))?)
+        Ok(self.preparer.paused(|| self.db().flush_cf(self.database.family(family)))?)
     }
 
     /// Compacts a range of a family, or all of it.
@@ -232,7 +232,7 @@ impl Rocks {
         let failures = || self.db().property_int_value("rocksdb.background-errors").ok().flatten();
         let before = failures();
         let (start, end) = range.unzip();
-        self.filler.paused(|| self.db().compact_range_cf_opt(self.database.family(family), start, end, &options));
+        self.preparer.paused(|| self.db().compact_range_cf_opt(self.database.family(family), start, end, &options));
 
         if failures() == before {
             return Ok(());
@@ -390,7 +390,8 @@ impl Engine for Rocks {
             }
         }
 
-        let written = self.filler.paused(|| self.db().write_opt(writes, &self.writes));
+        self.preparer.note_batch(writes.size_in_bytes());
+        let written = self.preparer.paused(|| self.db().write_opt(writes, &self.writes));
         PACER.written(bytes);
         self.rows.written(&batch, created);
         match written {
@@ -412,7 +413,7 @@ impl Engine for Rocks {
             let marked = flushed.and_then(|()| self.database.directory.lock().mark.raise(sequence));
             marked.inspect_err(|error| self.break_with(error))?;
             self.synced.fetch_max(sequence, Ordering::AcqRel);
-            self.filler.after_sync();
+            self.preparer.after_sync();
         }
 
         self.database.horizons.after_sync(pending);
@@ -472,7 +473,7 @@ impl Engine for Rocks {
         options.set_allow_global_seqno(true);
         options.set_allow_blocking_flush(true);
         let data = self.database.family(Family::Data);
-        let ingested = self.filler.paused(|| self.db().ingest_external_file_cf_opts(data, &options, paths.clone()));
+        let ingested = self.preparer.paused(|| self.db().ingest_external_file_cf_opts(data, &options, paths.clone()));
         // The files bypass `write`, so any cached row may be outdated.
         self.rows.clear();
         self.live_keys.clear();

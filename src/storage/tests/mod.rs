@@ -5,7 +5,7 @@ mod caches;
 mod changes;
 mod dead_keys;
 mod durability;
-mod log_filler;
+mod log_preparer;
 mod log_writer;
 mod space;
 mod trimming;

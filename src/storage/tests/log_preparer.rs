@@ -7,11 +7,11 @@ use std::path::{Path, PathBuf};
 use bytes::Bytes;
 
 use super::{Engine, Family, copy_of, crash_copy, dump_all, open};
-use crate::rocks::log_filler::{FILLER_BYTES, SYNCS_PER_LISTING};
+use crate::rocks::log_preparer::{FILLER_BYTES, LOOK_BYTES};
 use crate::{Batch, Rocks};
 
-/// After this many syncs, the filler has found the current file and lengthened it.
-const SYNCS_UNTIL_FILLED: u32 = SYNCS_PER_LISTING + 1;
+/// After this many syncs of [`fill`], the preparer has found the current file and lengthened it.
+const SYNCS_UNTIL_FILLED: u32 = 2;
 /// RocksDB reads its log in blocks of this size, and no record crosses their border.
 const BLOCK_BYTES: u64 = 32 << 10;
 
@@ -26,6 +26,10 @@ fn write_and_sync(store: &Rocks, numbers: std::ops::Range<u32>, bytes: usize) {
         write(store, Family::Log, number, bytes);
         store.sync().unwrap();
     }
+}
+
+fn fill(store: &Rocks) {
+    write_and_sync(store, 0..SYNCS_UNTIL_FILLED, LOOK_BYTES as usize);
 }
 
 fn current_file(directory: &Path) -> PathBuf {
@@ -50,7 +54,7 @@ fn keys_after_opening(directory: &Path) -> u32 {
 fn few_small_syncs_change_the_length_of_the_write_ahead_log() {
     let directory = tempfile::tempdir().unwrap();
     let store = open(directory.path()).unwrap();
-    write_and_sync(&store, 0..SYNCS_UNTIL_FILLED, 10);
+    fill(&store);
 
     let file = current_file(directory.path());
     let mut lengths = Vec::new();
@@ -66,7 +70,7 @@ fn few_small_syncs_change_the_length_of_the_write_ahead_log() {
 fn large_syncs_add_no_filler() {
     let directory = tempfile::tempdir().unwrap();
     let store = open(directory.path()).unwrap();
-    write_and_sync(&store, 0..SYNCS_UNTIL_FILLED, 10);
+    fill(&store);
     write_and_sync(&store, 0..4, FILLER_BYTES as usize * 3 / 4);
 
     let file = current_file(directory.path());
@@ -77,7 +81,7 @@ fn large_syncs_add_no_filler() {
 fn a_crash_before_the_filler_keeps_every_synced_write() {
     let directory = tempfile::tempdir().unwrap();
     let store = open(directory.path()).unwrap();
-    write_and_sync(&store, 0..SYNCS_UNTIL_FILLED, 10);
+    fill(&store);
 
     // The records end at many places of a block, and finally at the end of the first filler.
     let mut count = SYNCS_UNTIL_FILLED;
@@ -95,7 +99,7 @@ fn a_crash_before_the_filler_keeps_every_synced_write() {
 fn recovery_takes_no_record_after_a_page_that_still_has_the_filler() {
     let directory = tempfile::tempdir().unwrap();
     let store = open(directory.path()).unwrap();
-    write_and_sync(&store, 0..SYNCS_UNTIL_FILLED, 10);
+    fill(&store);
 
     // Measure a record, so that the lost one can end exactly with its block.
     let file = current_file(directory.path());
@@ -103,21 +107,22 @@ fn recovery_takes_no_record_after_a_page_that_still_has_the_filler() {
     write_and_sync(&store, SYNCS_UNTIL_FILLED..SYNCS_UNTIL_FILLED + 1, 20_000);
     let synced = record_bytes(&file);
     let overhead = synced - start - 20_000;
+    let block_end = synced.next_multiple_of(BLOCK_BYTES);
     let before = crash_copy(&store, directory.path());
 
     // The length of the shorter value takes one byte less.
-    write(&store, Family::Log, 1_000, (BLOCK_BYTES - synced - overhead + 1) as usize);
+    write(&store, Family::Log, 1_000, (block_end - synced - overhead + 1) as usize);
     write(&store, Family::Log, 1_001, 10);
     store.sync().unwrap();
-    let later_block = &fs::read(&file).unwrap()[BLOCK_BYTES as usize..];
+    let later_block = &fs::read(&file).unwrap()[block_end as usize..];
     let torn = copy_of(before.path());
     let torn_file = fs::File::options().write(true).open(current_file(torn.path())).unwrap();
-    torn_file.write_all_at(later_block, BLOCK_BYTES).unwrap();
+    torn_file.write_all_at(later_block, block_end).unwrap();
 
     // With zeros in place of the filler, recovery does take the later record.
     let zeroed = copy_of(torn.path());
     let zeroed_file = fs::File::options().write(true).open(current_file(zeroed.path())).unwrap();
-    zeroed_file.write_all_at(&vec![0; (BLOCK_BYTES - synced) as usize], synced).unwrap();
+    zeroed_file.write_all_at(&vec![0; (block_end - synced) as usize], synced).unwrap();
 
     assert_eq!(keys_after_opening(torn.path()), SYNCS_UNTIL_FILLED + 1);
     assert_eq!(keys_after_opening(zeroed.path()), SYNCS_UNTIL_FILLED + 2);
@@ -129,14 +134,14 @@ fn a_store_opens_after_a_crash_that_follows_the_flush_of_one_family() {
     let directory = tempfile::tempdir().unwrap();
     let store = open(directory.path()).unwrap();
     write(&store, Family::Data, 0, 10);
-    write_and_sync(&store, 0..SYNCS_UNTIL_FILLED, 10);
+    fill(&store);
     let earlier = current_file(directory.path());
     assert!(length(&earlier) > FILLER_BYTES);
 
     store.flush_for_test();
     assert_eq!(keys_after_opening(crash_copy(&store, directory.path()).path()), SYNCS_UNTIL_FILLED);
 
-    write_and_sync(&store, 0..SYNCS_UNTIL_FILLED, 10);
+    fill(&store);
     assert_eq!(length(&earlier), record_bytes(&earlier));
     assert!(length(&current_file(directory.path())) > FILLER_BYTES);
 }
