@@ -29,10 +29,13 @@ static PIECE: [u8; 16 << 10] = [0xFF; 16 << 10];
 
 /// The preparer looks at the file again after this many bytes of records.
 pub(crate) const LOOK_BYTES: u64 = 16 << 10;
-/// It does nothing after a larger sync, because too few syncs would gain.
-const SYNC_BYTES_MAX: u64 = 128 << 10;
+/// It does nothing while more bytes arrive between two looks, on average. The filler doubles the written bytes, which costs
+/// large syncs more than their metadata.
+const MEAN_BYTES_MAX: u64 = 2 * LOOK_BYTES;
+/// That average follows about this many looks.
+const LOOKS_AVERAGED: u64 = 8;
 /// How far it reads ahead. That is much more than the error of its estimate where the records end.
-const AHEAD_BYTES: u64 = 4 * SYNC_BYTES_MAX;
+const AHEAD_BYTES: u64 = 512 << 10;
 /// The size of one read. The kernel's default settings allow no larger one.
 const READ_BYTES: u64 = 128 << 10;
 /// The bytes that RocksDB writes before each batch.
@@ -53,6 +56,8 @@ pub(super) struct LogPreparer {
 struct Look {
     /// The value of [`LogPreparer::written`] at that time.
     written: u64,
+    /// The average size of the records between two looks.
+    mean_bytes: u64,
     file: Option<LogFile>,
 }
 
@@ -93,9 +98,10 @@ impl LogPreparer {
             return;
         }
 
-        // After an error, syncs are only slower. RocksDB reports a full or broken disk itself.
         look.written = written;
-        if new_bytes <= SYNC_BYTES_MAX {
+        look.mean_bytes = (look.mean_bytes * (LOOKS_AVERAGED - 1) + new_bytes) / LOOKS_AVERAGED;
+        if look.mean_bytes <= MEAN_BYTES_MAX {
+            // After an error, syncs are only slower. RocksDB reports a full or broken disk itself.
             look.file = self.prepare(look.file.take(), written).ok();
         }
     }

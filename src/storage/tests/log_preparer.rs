@@ -67,11 +67,14 @@ fn few_small_syncs_change_the_length_of_the_write_ahead_log() {
 }
 
 #[test]
-fn large_syncs_add_no_filler() {
+fn large_syncs_add_no_filler_even_if_small_ones_lie_between_them() {
     let directory = tempfile::tempdir().unwrap();
     let store = open(directory.path()).unwrap();
     fill(&store);
-    write_and_sync(&store, 0..4, FILLER_BYTES as usize * 3 / 4);
+    for _ in 0..16 {
+        write_and_sync(&store, 0..1, 5 * LOOK_BYTES as usize);
+        write_and_sync(&store, 0..1, LOOK_BYTES as usize);
+    }
 
     let file = current_file(directory.path());
     assert_eq!(length(&file), record_bytes(&file));
