@@ -21,7 +21,7 @@ use crate::log::LogStore;
 /// A group has *stalled* if it has committed nothing for this many round trips of the deferred follower. That ends a pause,
 /// so a stalled disk or a lost follower delays a write by at most twice that time.
 ///
-/// A fixed time would end every pause in a group with slow disks or long distances.
+/// The time grows with the round trip, so that the usual commits of a slow group do not count as stalls.
 pub const STALL_ROUND_TRIPS: u32 = 3;
 /// The shortest time that counts as a stall.
 pub const STALL_MIN: Duration = Duration::from_millis(5);

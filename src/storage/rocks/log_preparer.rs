@@ -4,7 +4,7 @@
 //! RocksDB avoids that by reusing old files, but has long ones only after 150 MB of writes. Each start and each daily
 //! rewrite shortens them again, so a store with a few writers would never gain.
 //!
-//! RocksDB writes over the filler as it does over the old records of a reused file. Three rules keep that safe:
+//! The filler is a run of 0xFF bytes at the end of the file, which the next records overwrite. Three rules keep it safe:
 //!
 //! - The filler is appended, so the kernel never puts it over a record.
 //! - It is no valid record, so recovery ends there. Recovery would skip zeros, and could continue after a torn write.
@@ -27,14 +27,14 @@ pub(crate) const FILLER_BYTES: u64 = 1 << 20;
 /// The filler is written in such pieces. Larger ones get larger pages in the kernel's cache, which each sync searches.
 static PIECE: [u8; 16 << 10] = [0xFF; 16 << 10];
 
-/// The preparer looks at the file again after this many bytes of records.
-pub(crate) const LOOK_BYTES: u64 = 16 << 10;
-/// It does nothing while more bytes arrive between two looks, on average. The filler doubles the written bytes, which costs
-/// large syncs more than their metadata.
-const MEAN_BYTES_MAX: u64 = 2 * LOOK_BYTES;
-/// That average follows about this many looks.
-const LOOKS_AVERAGED: u64 = 8;
-/// How far it reads ahead. That is much more than the error of its estimate where the records end.
+/// A sync checks the file only if this many bytes were written since the last check.
+pub(crate) const CHECK_BYTES: u64 = 16 << 10;
+/// Syncs count as small while the mean number of bytes between two checks is at most this. Larger syncs get no filler:
+/// it doubles the written bytes, which costs them more than their metadata.
+const MEAN_BYTES_MAX: u64 = 2 * CHECK_BYTES;
+/// That mean is a moving average over about this many checks.
+const CHECKS_AVERAGED: u64 = 8;
+/// How far a file is read ahead of its last record. That record's position is an estimate, so this has a wide margin.
 const AHEAD_BYTES: u64 = 512 << 10;
 /// The size of one read. The kernel's default settings allow no larger one.
 const READ_BYTES: u64 = 128 << 10;
@@ -48,15 +48,15 @@ pub(super) struct LogPreparer {
     /// The size of all records since the store was opened.
     written: AtomicU64,
     /// Only the preparer takes the lock for writing, and it never waits for it.
-    last_look: RwLock<Look>,
+    last_check: RwLock<Check>,
 }
 
-/// What the preparer has seen.
+/// The result of the last check.
 #[derive(Default)]
-struct Look {
+struct Check {
     /// The value of [`LogPreparer::written`] at that time.
     written: u64,
-    /// The average size of the records between two looks.
+    /// The average size of the records between two checks.
     mean_bytes: u64,
     file: Option<LogFile>,
 }
@@ -72,15 +72,15 @@ struct LogFile {
 }
 
 impl LogPreparer {
-    /// The preparer of the database in this directory.
+    /// Creates a preparer for the log files in RocksDB's directory.
     pub fn new(directory: PathBuf) -> LogPreparer {
-        LogPreparer { directory, written: AtomicU64::new(0), last_look: RwLock::default() }
+        LogPreparer { directory, written: AtomicU64::new(0), last_check: RwLock::default() }
     }
 
     /// Adds no filler during `call`. Use it for each call that can make RocksDB change to another file: a write, a flush,
     /// a compaction or an ingestion.
     pub fn paused<T>(&self, call: impl FnOnce() -> T) -> T {
-        let _no_filler = self.last_look.read();
+        let _no_filler = self.last_check.read();
         call()
     }
 
@@ -91,22 +91,22 @@ impl LogPreparer {
 
     /// Prepares the file for the next syncs, if they are probably small.
     pub fn after_sync(&self) {
-        let Some(mut look) = self.last_look.try_write() else { return };
+        let Some(mut check) = self.last_check.try_write() else { return };
         let written = self.written.load(Ordering::Relaxed);
-        let new_bytes = written - look.written;
-        if new_bytes < LOOK_BYTES {
+        let new_bytes = written - check.written;
+        if new_bytes < CHECK_BYTES {
             return;
         }
 
-        look.written = written;
-        look.mean_bytes = (look.mean_bytes * (LOOKS_AVERAGED - 1) + new_bytes) / LOOKS_AVERAGED;
-        if look.mean_bytes <= MEAN_BYTES_MAX {
+        check.written = written;
+        check.mean_bytes = (check.mean_bytes * (CHECKS_AVERAGED - 1) + new_bytes) / CHECKS_AVERAGED;
+        if check.mean_bytes <= MEAN_BYTES_MAX {
             // After an error, syncs are only slower. RocksDB reports a full or broken disk itself.
-            look.file = self.prepare(look.file.take(), written).ok();
+            check.file = self.prepare(check.file.take(), written).ok();
         }
     }
 
-    /// Prepares the current file, and returns it. `known` is the file of the last look.
+    /// Prepares the current file, and returns it. `known` is the file of the last check.
     fn prepare(&self, known: Option<LogFile>, written: u64) -> io::Result<LogFile> {
         // A file that keeps its length is still current, because RocksDB truncates the file that it leaves.
         let mut file = match known {
@@ -191,14 +191,14 @@ mod tests {
         let preparer = LogPreparer::new(directory.path().to_owned());
         let file = File::create(directory.path().join("999999.log")).unwrap();
         let filler_after_growth = || {
-            let grown = file.metadata().unwrap().len() + LOOK_BYTES;
+            let grown = file.metadata().unwrap().len() + CHECK_BYTES;
             file.set_len(grown).unwrap();
-            preparer.note_batch(LOOK_BYTES as usize);
+            preparer.note_batch(CHECK_BYTES as usize);
             preparer.after_sync();
             file.metadata().unwrap().len() - grown
         };
 
-        assert_eq!(filler_after_growth(), 0, "the first look cannot tell whether the file grows");
+        assert_eq!(filler_after_growth(), 0, "the first check cannot tell whether the file grows");
         assert_eq!(preparer.paused(filler_after_growth), 0);
         assert_eq!(filler_after_growth(), FILLER_BYTES);
         File::create(directory.path().join("1000000.log")).unwrap();

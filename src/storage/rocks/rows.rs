@@ -65,7 +65,7 @@ pub(super) struct RowCache {
     hasher: DefaultHashBuilder,
     /// The number of the last write of any key.
     writes: AtomicU64,
-    /// The tables in which a scan has looked for a page. Writes to other tables skip their buckets.
+    /// The tables that may have cached pages. Writes to other tables skip the search for pages.
     has_pages: TableFlags,
     /// The tables of which a row was cached. Writes to other tables skip the search for their row. A flag is set and read
     /// under the lock of the row's segment.

@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 use bytes::Bytes;
 
 use super::{Engine, Family, copy_of, crash_copy, dump_all, open};
-use crate::rocks::log_preparer::{FILLER_BYTES, LOOK_BYTES};
+use crate::rocks::log_preparer::{CHECK_BYTES, FILLER_BYTES};
 use crate::{Batch, Rocks};
 
-/// After this many syncs of [`fill`], the preparer has found the current file and lengthened it.
+/// The first sync of [`fill`] finds the current file, and the second one appends the filler.
 const SYNCS_UNTIL_FILLED: u32 = 2;
 /// RocksDB reads its log in blocks of this size, and no record crosses their border.
 const BLOCK_BYTES: u64 = 32 << 10;
@@ -29,7 +29,7 @@ fn write_and_sync(store: &Rocks, numbers: std::ops::Range<u32>, bytes: usize) {
 }
 
 fn fill(store: &Rocks) {
-    write_and_sync(store, 0..SYNCS_UNTIL_FILLED, LOOK_BYTES as usize);
+    write_and_sync(store, 0..SYNCS_UNTIL_FILLED, CHECK_BYTES as usize);
 }
 
 fn current_file(directory: &Path) -> PathBuf {
@@ -72,8 +72,8 @@ fn large_syncs_add_no_filler_even_if_small_ones_lie_between_them() {
     let store = open(directory.path()).unwrap();
     fill(&store);
     for _ in 0..16 {
-        write_and_sync(&store, 0..1, 5 * LOOK_BYTES as usize);
-        write_and_sync(&store, 0..1, LOOK_BYTES as usize);
+        write_and_sync(&store, 0..1, 5 * CHECK_BYTES as usize);
+        write_and_sync(&store, 0..1, CHECK_BYTES as usize);
     }
 
     let file = current_file(directory.path());
@@ -131,7 +131,8 @@ fn recovery_takes_no_record_after_a_page_that_still_has_the_filler() {
     assert_eq!(keys_after_opening(zeroed.path()), SYNCS_UNTIL_FILLED + 2);
 }
 
-/// The other families still need the earlier file, and RocksDB would refuse the store if that file had a filler.
+/// A flush of one family begins a new log file, but recovery still reads the earlier one. If that file kept its filler,
+/// RocksDB would refuse to open the store.
 #[test]
 fn a_store_opens_after_a_crash_that_follows_the_flush_of_one_family() {
     let directory = tempfile::tempdir().unwrap();
