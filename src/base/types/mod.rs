@@ -93,7 +93,7 @@ pub use schema::{
 };
 pub use seen_requests::SeenRequests;
 pub use set::SetMember;
-pub use template::Template;
+pub use template::{FieldKind, Template};
 pub(crate) use text::needs_percent;
 pub use text::{percent_decoded, percent_encoded, push_percent_encoded};
 pub use time_trust::TimeTrust;

@@ -2,7 +2,12 @@
 //!
 //! `{name}` stands for a field. `{{` and `}}` are literal braces, so `{{{user_id}}}:cart` gives a key with a tag.
 
+use std::borrow::Cow;
+
 use bytes::{BufMut, Bytes, BytesMut};
+
+/// Stands for a value that contains no separator.
+const NEUTRAL: &str = "\0";
 
 /// A parsed template.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -14,6 +19,20 @@ pub struct Template {
 enum Segment {
     Text(String),
     Field(String),
+}
+
+/// What a field holds, as far as [`Template::unique_key`] depends on it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum FieldKind {
+    /// A JSON string.
+    Text,
+    /// A JSON string with bytes in base64.
+    Binary,
+    /// A number or a truth value.
+    Number,
+    /// A text that is the same in all rows.
+    Constant,
 }
 
 impl Template {
@@ -75,7 +94,7 @@ impl Template {
     }
 
     /// Builds the key of a row. `field` looks up a field; a missing or empty field is an error.
-    pub fn key<'a>(&self, field: impl Fn(&str) -> Result<std::borrow::Cow<'a, str>, String>) -> Result<Bytes, String> {
+    pub fn key<'a>(&self, field: impl Fn(&str) -> Result<Cow<'a, str>, String>) -> Result<Bytes, String> {
         let mut key = BytesMut::new();
         for part in &self.parts {
             match part {
@@ -90,6 +109,56 @@ impl Template {
             }
         }
         Ok(key.freeze())
+    }
+
+    /// Builds a key that no row with other values has, even if values contain a separator. `values` has an entry for each
+    /// of [`Template::fields`].
+    ///
+    /// The rows `("a/b", "c")` and `("a", "b/c")` would share the key `a/b/c`, so the first one gets another key. Links
+    /// have stored these keys, so they must never change.
+    pub fn unique_key(&self, values: &[(&str, FieldKind)]) -> Result<Bytes, String> {
+        assert_eq!(values.len(), self.fields().count(), "each field needs a value");
+        let mut texts: Vec<Cow<'_, str>> = values.iter().map(|&(text, _)| text.into()).collect();
+        let strings = values.iter().filter(|(_, kind)| matches!(kind, FieldKind::Text | FieldKind::Binary)).count();
+        let is_constant = |index: usize| values[index].1 == FieldKind::Constant;
+        if strings <= 1 || self.can_split(&texts, is_constant)? {
+            return self.join(&texts);
+        }
+
+        // Base64 has no '_', so that character can stand for a '/' that would end the field too early.
+        for index in (0..texts.len()).filter(|&index| values[index].1 == FieldKind::Binary) {
+            if !self.can_split(&texts, |other| other != index)? {
+                texts[index] = texts[index].replace('/', "_").into();
+            }
+        }
+        let key = self.join(&texts)?;
+        if self.can_split(&texts, is_constant)? {
+            return Ok(key);
+        }
+
+        // No text has the byte 0xFF, so no plain key ends like this.
+        let varying = (0..texts.len()).filter(|&index| !is_constant(index));
+        let lengths: Vec<String> = varying.map(|index| texts[index].len().to_string()).collect();
+        Ok([&key[..], b"\xff", lengths.join(",").as_bytes()].concat().into())
+    }
+
+    /// The position of the first field with this name.
+    fn position(&self, name: &str) -> usize {
+        self.fields().position(|field| field == name).expect("the template has the field")
+    }
+
+    fn join(&self, texts: &[Cow<'_, str>]) -> Result<Bytes, String> {
+        self.key(|field| Ok(Cow::Borrowed(&*texts[self.position(field)])))
+    }
+
+    /// Whether the key of these texts shows where each of them ends.
+    fn can_split(&self, texts: &[Cow<'_, str>], is_ignored: impl Fn(usize) -> bool) -> Result<bool, String> {
+        let text_of = |field: &str| {
+            let index = self.position(field);
+            if is_ignored(index) { NEUTRAL } else { &*texts[index] }
+        };
+        let key = self.key(|field| Ok(text_of(field).into()))?;
+        Ok(self.values(&String::from_utf8_lossy(&key)) == Some(self.fields().map(text_of).collect()))
     }
 
     /// Whether text separates all fields, so that [`Template::values`] can split keys.

@@ -1,11 +1,9 @@
 //! Builds keys and documents from the columns of rows. The copy and the log of every database use this one conversion.
 
-use std::borrow::Cow;
-
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
-use trivet_base::types::Template;
+use trivet_base::types::{FieldKind, Template};
 
 use super::{Scope, SourceKey, SourceRow};
 use crate::context::Failure;
@@ -118,68 +116,28 @@ impl Shape {
     }
 
     fn build_key(&self, values: Values<'_>) -> Result<Bytes, String> {
-        let mut texts = Vec::with_capacity(self.key_columns.len());
-        let mut strings = 0;
-        for &column in &self.key_columns {
-            let (text, is_string) = self.key_text(column, values)?;
-            texts.push(text);
-            strings += usize::from(is_string);
-        }
+        let texts: Vec<(String, FieldKind)> =
+            self.key_columns.iter().map(|&column| self.key_text(column, values)).collect::<Result<_, _>>()?;
 
-        // Two rows such as ("a/b", "c") and ("a", "b/c") must not share a key.
-        if strings > 1 && !self.can_split(&texts)? {
-            self.replace_slashes_of_base64(&mut texts)?;
-            if !self.can_split(&texts)? {
-                return self.escaped_key(&texts);
-            }
-        }
-        self.join(&texts, &self.origin)
+        let mut columns = texts.iter().map(|(text, kind)| (text.as_str(), *kind));
+        let value_of = |field: &str| match field {
+            FROM_FIELD => (self.origin.as_str(), FieldKind::Constant),
+            _ => columns.next().expect("each other field has a column"),
+        };
+        self.template.unique_key(&self.template.fields().map(value_of).collect::<Vec<_>>())
     }
 
-    /// The key with these texts of [`Shape::key_columns`].
-    fn join(&self, texts: &[String], origin: &str) -> Result<Bytes, String> {
-        self.template.key(|field| Ok(Cow::Borrowed(self.text_of(field, texts).unwrap_or(origin))))
-    }
-
-    fn text_of<'a>(&self, field: &str, texts: &'a [String]) -> Option<&'a str> {
-        self.key_columns.iter().position(|&column| self.columns[column] == field).map(|index| texts[index].as_str())
-    }
-
-    /// Whether the key shows where each text ends. The origin is the same for all rows.
-    fn can_split(&self, texts: &[String]) -> Result<bool, String> {
-        let key = self.join(texts, "\0")?;
-        let expected = self.template.fields().map(|field| self.text_of(field, texts).unwrap_or("\0")).collect();
-        Ok(self.template.values(&String::from_utf8_lossy(&key)) == Some(expected))
-    }
-
-    /// Writes '_' for '/' in each binary column that would end too early. Base64 has no '_', so the key stays unique.
-    fn replace_slashes_of_base64(&self, texts: &mut [String]) -> Result<(), String> {
-        for index in (0..texts.len()).filter(|&index| self.binary_columns.contains(&self.key_columns[index])) {
-            let mut alone = vec!["\0".to_owned(); texts.len()];
-            alone[index].clone_from(&texts[index]);
-            if !self.can_split(&alone)? {
-                texts[index] = texts[index].replace('/', "_");
-            }
-        }
-        Ok(())
-    }
-
-    /// The plain key, followed by the byte 0xFF and the lengths of the texts. No text has that byte, so the key is unique.
-    fn escaped_key(&self, texts: &[String]) -> Result<Bytes, String> {
-        let lengths: Vec<String> = texts.iter().map(|text| text.len().to_string()).collect();
-        Ok([&self.join(texts, &self.origin)?[..], b"\xff", lengths.join(",").as_bytes()].concat().into())
-    }
-
-    /// The text of a column in a key, and whether its JSON is a string.
-    fn key_text(&self, column: usize, values: Values<'_>) -> Result<(String, bool), String> {
+    /// The text of a column in a key.
+    fn key_text(&self, column: usize, values: Values<'_>) -> Result<(String, FieldKind), String> {
         let name = &self.columns[column];
         let mut json = Vec::new();
         values(column, &mut json).map_err(|why| format!("column '{name}': {why}"))?;
+        let string_kind = if self.binary_columns.contains(&column) { FieldKind::Binary } else { FieldKind::Text };
         let text = match json.first() {
-            Some(b'"') => serde_json::from_slice(&json).ok().map(|text| (text, true)),
+            Some(b'"') => serde_json::from_slice(&json).ok().map(|text| (text, string_kind)),
             Some(b'n') => return Err(format!("the column '{name}' of the key is NULL")),
             Some(b'{' | b'[') => None,
-            _ => String::from_utf8(json).ok().map(|text| (text, false)),
+            _ => String::from_utf8(json).ok().map(|text| (text, FieldKind::Number)),
         };
         text.ok_or_else(|| format!("the column '{name}' of the key is neither a text nor a number"))
     }
@@ -187,7 +145,7 @@ impl Shape {
     fn missing_key(&self, values: Values<'_>) -> SourceKey {
         let mut name = self.origin.clone();
         for &column in &self.key_columns {
-            let (text, _) = self.key_text(column, values).unwrap_or_default();
+            let text = self.key_text(column, values).map(|(text, _)| text).unwrap_or_default();
             name += &format!(" {}={text:.SHOWN_CHARS_MAX$}", self.columns[column]);
         }
         SourceKey::Missing(name)

@@ -52,11 +52,13 @@ impl FetchSample {
         while self.stored_rows.len() > 1 && self.page(&self.stored_rows).is_too_large() {
             self.stored_rows.truncate(self.stored_rows.len() / 2);
         }
-        let (_, keys) = self.page(&self.stored_rows).next_keys()?;
+        let mut page = self.page(&self.stored_rows);
+        let (_, keys) = page.next_keys()?;
+        let wanted_rows = page.wanted_rows();
         let findings = self.findings.get_mut(self.found.len())?;
 
         self.found.push(Vec::new());
-        findings.unknown = keys.len() as u64;
+        findings.unknown = wanted_rows as u64;
         Some(SampleRead::of_keys(&findings.table, keys.into_iter()))
     }
 

@@ -1,11 +1,18 @@
 //! Adds fetched fields to the rows of a view. The caller reads the fetched tables, one batch of keys for each fetch.
 
+mod keys;
+#[cfg(test)]
+mod tests;
+
 use std::collections::BTreeMap;
 use std::ops::Range;
+use std::sync::Arc;
 
 use bytes::Bytes;
-use trivet_base::types::{Edition, Error, Reason, Result, Template};
+use smallvec::SmallVec;
+use trivet_base::types::{Edition, Error, Reason, Result};
 
+use self::keys::{FetchKey, WantedRow};
 use super::definition::{Definition, Kind};
 use super::document::{Document, elements_of, object_of, scalar_of};
 use super::elements::{path_inside, read_counter};
@@ -34,7 +41,7 @@ struct CompiledFetch {
     /// If the fetch has a name like `items.product`: the field whose elements get the fetched one.
     inside: Option<String>,
     table: usize,
-    key: Template,
+    key: FetchKey,
     include: Vec<String>,
     inner: FetchShape,
 }
@@ -125,6 +132,7 @@ impl Fetcher {
             let include = fetch.include.clone();
             let inside = name.rsplit_once('.').map(|(list, _)| list.to_owned());
             let name = last_step(name).to_owned();
+            let key = FetchKey::new(key, &fetch.key);
             self.fetches.push(CompiledFetch { name, inside, table, key, include, inner: FetchShape::default() });
             self.fetches[number].inner = self.shape(&[], &fetch.fetches, &|path| includes(&fetch.include, path))?;
             shape.fetches.push(number);
@@ -146,8 +154,8 @@ impl Fetcher {
 
     /// Begins a page with the first of these visible rows, given as keys and values.
     pub fn begin(&self, rows: &[(Bytes, Bytes)]) -> FetchPage<'_> {
-        let keys = vec![BTreeMap::new(); self.fetches.len()];
-        let mut page = FetchPage { fetcher: self, rows: Vec::new(), keys, fetched: Vec::new(), begun: 0, bytes: 0 };
+        let wanted = self.fetches.iter().map(|_| WantedRows::default()).collect();
+        let mut page = FetchPage { fetcher: self, rows: Vec::new(), wanted, fetched: Vec::new(), begun: 0, bytes: 0 };
         for (key, value) in rows {
             let row = page.with_gaps(value.clone(), self.shape_of(key));
             page.rows.push(row);
@@ -221,12 +229,20 @@ enum GapRows {
     List(Vec<FetchedRow>),
 }
 
+/// The rows that one fetch looks for.
+#[derive(Default)]
+struct WantedRows {
+    /// For each key to read: the rows that may have it, with their positions in [`FetchPage::fetched`].
+    by_key: BTreeMap<Bytes, SmallVec<(Arc<WantedRow>, usize), 1>>,
+    count: usize,
+}
+
 /// Rows that are getting their fetched fields.
 pub struct FetchPage<'a> {
     fetcher: &'a Fetcher,
     rows: Vec<UnfilledJson>,
-    /// For each fetch: its keys, each with its position in `fetched`.
-    keys: Vec<BTreeMap<Bytes, usize>>,
+    /// The rows that each fetch looks for.
+    wanted: Vec<WantedRows>,
     fetched: Vec<Option<UnfilledJson>>,
     /// The number of fetches whose keys the caller has received.
     begun: usize,
@@ -238,7 +254,12 @@ impl FetchPage<'_> {
     pub fn next_keys(&mut self) -> Option<(usize, Vec<Bytes>)> {
         let fetch = self.fetcher.fetches.get(self.begun).filter(|_| !self.is_too_large())?;
         self.begun += 1;
-        Some((fetch.table, self.keys[self.begun - 1].keys().cloned().collect()))
+        Some((fetch.table, self.wanted[self.begun - 1].by_key.keys().cloned().collect()))
+    }
+
+    /// The number of rows for which the last [keys](Self::next_keys) stand. A row may have several possible keys.
+    pub(crate) fn wanted_rows(&self) -> usize {
+        self.wanted[self.begun - 1].count
     }
 
     /// Adds the value of one of the last [keys](Self::next_keys). A value that is no document counts as missing.
@@ -247,11 +268,19 @@ impl FetchPage<'_> {
         let value = value.map(|value| read_counter(value, true));
         let Some(document) = value.as_deref().and_then(|value| Document::parse(value).ok()) else { return };
         let included = object_of(fetch.include.iter().filter_map(|path| Some((path.as_str(), document.raw(path)?))));
+        let included = Bytes::from(included);
 
-        self.bytes += included.len();
-        if !self.is_too_large() {
-            let place = self.keys[self.begun - 1][key];
-            self.fetched[place] = Some(self.with_gaps(included.into(), &fetch.inner));
+        for (row, place) in self.wanted[self.begun - 1].by_key[key].clone() {
+            // Keys arrive in any order. A link's key wins, because only it proves that the row has the wanted values.
+            let is_settled = key == row.plain_key() && self.fetched[place].is_some();
+            if is_settled || !row.is(key, &document) {
+                continue;
+            }
+
+            self.bytes += included.len();
+            if !self.is_too_large() {
+                self.fetched[place] = Some(self.with_gaps(included.clone(), &fetch.inner));
+            }
         }
     }
 
@@ -369,7 +398,7 @@ impl FetchPage<'_> {
 
         // With `for_each`, a row can have one element in the place of the list.
         let Some(value) = document.raw(list) else { return };
-        let is_list_of_ids = fetch.key.fields().any(|path| path == list);
+        let is_list_of_ids = fetch.key.template.fields().any(|path| path == list);
         let mut rows = Vec::new();
         for element in elements_of(value).unwrap_or_else(|| vec![value]) {
             let fields = serde_json::from_str::<Document<'_>>(element).ok();
@@ -388,28 +417,40 @@ impl FetchPage<'_> {
 
     /// Builds the key of a fetch from the JSON texts at its paths, and notes that the page needs its row.
     fn note_key<'t>(&mut self, number: usize, raw_at: impl Fn(&str) -> Option<&'t str>) -> FetchedRow {
-        let template = &self.fetcher.fetches[number].key;
-        let text_at = |path: &str| raw_at(path).and_then(scalar_of).and_then(key_text).ok_or_else(String::new);
+        let key = &self.fetcher.fetches[number].key;
+        let text_at = |path: &str| raw_at(path).and_then(scalar_of).and_then(key_text);
 
         // A row may write the id `42` as `42.0`, so both keys are fetched.
-        let written = template.key(text_at).ok();
+        let written = key.row(text_at);
         let whole_numbers = written
             .as_ref()
-            .filter(|key| key.contains(&b'.'))
-            .and_then(|_| template.key(|path| text_at(path).map(without_zero_fraction)).ok());
-        [written, whole_numbers].map(|key| {
-            Some(*self.keys[number].entry(key?).or_insert_with(|| {
-                self.fetched.push(None);
-                self.fetched.len() - 1
-            }))
-        })
+            .filter(|row| row.plain_key().contains(&b'.'))
+            .and_then(|_| key.row(|path| text_at(path).map(without_zero_fraction)));
+        [written, whole_numbers].map(|row| Some(self.place_of(number, row?)))
+    }
+
+    /// The position in `fetched` of a row that this fetch looks for.
+    fn place_of(&mut self, number: usize, row: WantedRow) -> usize {
+        let wanted = &mut self.wanted[number];
+        let known = wanted.by_key.get(row.plain_key()).and_then(|rows| rows.iter().find(|(known, _)| **known == row));
+        if let Some(&(_, place)) = known {
+            return place;
+        }
+
+        let (row, place) = (Arc::new(row), self.fetched.len());
+        self.fetched.push(None);
+        wanted.count += 1;
+        for key in row.keys() {
+            wanted.by_key.entry(key.clone()).or_default().push((row.clone(), place));
+        }
+        place
     }
 }
 
 impl CompiledFetch {
     /// The first list of a document into which a path of the key leads.
     fn list_in_key(&self, document: &Document<'_>) -> Option<&str> {
-        self.key.fields().find_map(|path| document.first_list(path)).map(|(list, _)| list)
+        self.key.template.fields().find_map(|path| document.first_list(path)).map(|(list, _)| list)
     }
 }
 
