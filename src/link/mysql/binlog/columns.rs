@@ -19,6 +19,8 @@ pub struct ColumnChange {
     name: String,
     /// The new type, if the column keeps its name and gets no values from the server.
     new_type: Option<ColumnType>,
+    /// The character sets that the clause names. A name in a string is unknown, and so empty.
+    charsets: Vec<String>,
 }
 
 /// The name of a type, and the numbers in its parentheses.
@@ -31,7 +33,9 @@ impl ColumnChange {
         let (verb, rest) = clause.split_first()?;
         let keywords = rest.iter().take_while(|token| matches!(token.word(), "column" | "if" | "exists")).count();
         let (name, rest) = rest[keywords..].split_first()?;
-        let change = |name: &SqlToken, new_type| Some(ColumnChange { name: name.name()?.to_owned(), new_type });
+        let change = |name: &SqlToken, new_type| {
+            Some(ColumnChange { name: name.name()?.to_owned(), new_type, charsets: named_charsets(rest) })
+        };
 
         match (verb.word(), rest) {
             ("drop", []) => Some(vec![change(name, None)?]),
@@ -54,6 +58,8 @@ impl ColumnChange {
             && let Some(ColumnType(former, sizes)) = ColumnType::of(&Vec::from_iter(tokens(&column.declared, 0)))
             && former == *name
             && (RESIZABLE.contains(&name.as_str()) || sizes == *numbers)
+            // A detour through `binary` gives the bytes another meaning, although each statement says `VARCHAR`.
+            && self.charsets.iter().all(|charset| *charset == charset_of(&column.collation))
         {
             return !column.is_generated;
         }
@@ -80,5 +86,42 @@ impl ColumnType {
         let inside = rest.strip_prefix(&[SqlToken::Sign('(')]).unwrap_or_default();
         let numbers = inside.iter().take_while(|token| **token != SqlToken::Sign(')')).filter_map(SqlToken::name);
         Some(ColumnType(name.to_owned(), numbers.map(String::from).collect()))
+    }
+}
+
+/// The character sets that the definition of a column names, also through a collation.
+fn named_charsets(definition: &[SqlToken]) -> Vec<String> {
+    let named = |pair: &[SqlToken]| match [pair[0].word(), pair[1].word()] {
+        [_, short_form @ ("ascii" | "unicode" | "byte")] => Some(short_form.to_owned()),
+        // `SET` is also a type, and a part of `ON DELETE SET NULL`.
+        ["set", _] if pair[1] == SqlToken::Sign('(') => None,
+        ["set", "null" | "default"] => None,
+        ["set" | "charset" | "collate", _] => Some(charset_of(pair[1].name().unwrap_or_default())),
+        _ => None,
+    };
+    definition.windows(2).filter_map(named).collect()
+}
+
+/// The character set of a collation, such as `utf8mb4` for `utf8mb4_bin`.
+fn charset_of(collation: &str) -> String {
+    collation.split('_').next().unwrap_or_default().to_lowercase()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_way_to_name_a_character_set_is_found() {
+        for (definition, expected) in [
+            ("VARCHAR(9) NOT NULL DEFAULT 'charset binary'", &[][..]),
+            ("SET('a') REFERENCES t (a) ON DELETE SET NULL", &[]),
+            ("VARCHAR(9) CHARACTER SET latin1 COLLATE `Latin1_bin`", &["latin1", "latin1"]),
+            ("VARCHAR(9) CHARSET binary", &["binary"]),
+            ("VARCHAR(9) CHAR SET 'binary'", &[""]),
+            ("CHAR(9) BYTE", &["byte"]),
+        ] {
+            assert_eq!(named_charsets(&Vec::from_iter(tokens(definition, 0))), expected, "{definition}");
+        }
     }
 }

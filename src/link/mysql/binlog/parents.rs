@@ -15,6 +15,10 @@ use crate::mysql::table::MysqlColumn;
 use crate::mysql::value::MysqlType;
 use crate::source::{ParentKey, Reference};
 
+/// The two latest values of a `TIMESTAMP(6)`, in 2038 and, since MariaDB 11.5, in 2106. Under system versioning, they
+/// are the end of each row that exists now.
+const OPEN_ENDS: [&[u8]; 2] = [b"\x7f\xff\xff\xff\x0f\x42\x3f", b"\xff\xff\xff\xff\x0f\x42\x3f"];
+
 /// The logged columns of a parent table, with the keys that refer to it.
 pub struct Parent {
     cells: Vec<Cell>,
@@ -72,7 +76,12 @@ impl Parent {
     pub fn add_effects(&self, form: RowEventForm, input: Input<'_>, cascades: &mut Cascades) {
         match (form.has_old, form.has_new) {
             (true, false) => self.add_deletions(form, input, cascades),
-            (true, true) => self.add_updates(form, input, cascades),
+            (true, true) => {
+                self.add_updates(form, input, cascades);
+                if self.may_end_rows(form, input) {
+                    self.add_all_descendants(cascades);
+                }
+            }
             (false, _) => {}
         }
     }
@@ -100,6 +109,31 @@ impl Parent {
         });
         if read.is_err() {
             cascades.add_tables(all().map(|(_, children)| &children.table));
+        }
+    }
+
+    /// Whether an update may be a deletion. With system versioning, MariaDB logs a deletion as a change of the row's end.
+    fn may_end_rows(&self, form: RowEventForm, input: Input<'_>) -> bool {
+        let times = || (0..self.cells.len()).filter(|&cell| self.cells[cell].kind == MysqlType::Timestamp(6));
+        if times().next().is_none() {
+            return false;
+        }
+
+        let mut has_ended = false;
+        let read = for_each_row(&self.cells, form, input, |old, new| {
+            let Some((old, new)) = old.zip(new) else { return };
+            let is_open = |time: Option<&[u8]>| time.is_some_and(|time| OPEN_ENDS.contains(&time));
+            has_ended |= times().any(|cell| is_open(old[cell]) && !is_open(new[cell]));
+        });
+        has_ended || read.is_err()
+    }
+
+    /// Adds all rows that a deletion can reach. The log does not prove the deletion, so no child counts as deleted.
+    fn add_all_descendants(&self, cascades: &mut Cascades) {
+        for key in &self.keys {
+            cascades.add_tables(&key.reach.on_delete);
+            cascades.add_tables(key.children.iter().map(|children| &children.table));
+            cascades.add_tables(key.descents.iter().map(|descent| &descent.child));
         }
     }
 

@@ -105,6 +105,14 @@ pub async fn run(engine: Engine) {
     follows(&fixture, "GRANT SELECT ON private.lands TO trivet; DELETE FROM private.lands").await;
     site.described("shop", "the warning ends", |it| !it.to_string().contains("foreign keys of")).await;
 
+    if !fixture.is_mysql() {
+        let versioned = "CREATE TABLE guests (id INT PRIMARY KEY) WITH SYSTEM VERSIONING; INSERT INTO guests VALUES (1), (2);
+            CREATE OR REPLACE TABLE visits (id INT PRIMARY KEY, up INT, FOREIGN KEY (up) REFERENCES guests (id) ON DELETE CASCADE);
+            INSERT INTO visits VALUES (1, 1), (2, 2)";
+        follows(&fixture, versioned).await;
+        follows(&fixture, "DELETE FROM guests WHERE id = 1").await;
+    }
+
     // The link never sees the key that has acted.
     site.run("link pause shop").ok();
     server.sql("DELETE FROM orders WHERE id = 10; ALTER TABLE items DROP FOREIGN KEY of_order").await;

@@ -35,6 +35,7 @@ async fn traps(engine: Engine) {
     statements::harmless_statements_start_no_sweep(&fixture).await;
     statements::a_missing_table_only_delays_the_link(&fixture).await;
     statements::statements_start_sweeps(&fixture).await;
+    statements::a_repaired_encoding_arrives_after_a_pause(&fixture).await;
     statements::incomplete_rows_stop_the_link(&fixture).await;
     positions::unusual_gtids_resume(&fixture).await;
     positions::a_lost_log_stops_the_link(&fixture).await;

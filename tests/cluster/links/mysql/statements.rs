@@ -90,6 +90,19 @@ pub async fn statements_start_sweeps(fixture: &Fixture) {
     }
 }
 
+/// The column has the same type before and after the repair, and the link sees none of the types between.
+pub async fn a_repaired_encoding_arrives_after_a_pause(fixture: &Fixture) {
+    let modify = |charset: &str| format!("ALTER TABLE t MODIFY v VARCHAR(99) CHARACTER SET {charset}");
+    fixture.follows(&format!("{}; UPDATE t SET v = 'KÃ¶ln'", modify("utf8mb4"))).await;
+
+    fixture.pause().await;
+    fixture.server.sql(&["latin1", "binary", "utf8mb4"].map(modify).join("; ")).await;
+    assert_eq!(fixture.server.value("SELECT MAX(v) FROM t").await, "Köln");
+    fixture.resume();
+
+    fixture.assert_equal().await;
+}
+
 pub async fn incomplete_rows_stop_the_link(fixture: &Fixture) {
     let server = &fixture.server;
     server.sql("SET binlog_row_image = MINIMAL; UPDATE t SET v = 'minimal'").await;
