@@ -1,7 +1,8 @@
 //! Runs the file reads of state machines, and finds out whether they wait for the device.
 //!
-//! If the kernel has cached a file, waking a thread costs more than the read. Only the time of a read reveals that. The
-//! estimate counts slow reads instead of averaging times, because one preempted thread would spoil an average.
+//! If the kernel has cached a file, waking a thread costs more than the read. A read is *slow* if it has taken long
+//! and its thread has slept. The time alone would mislead: on a busy processor, a read that decompresses several blocks
+//! takes as long. Further threads would then make the processor busier, and all reads slower.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -13,7 +14,7 @@ use trivet_base::runtime::{Clock, spawn_blocking};
 
 use super::probes::Probes;
 
-/// A read from the kernel's cache takes less time than this.
+/// A shorter read costs less than a hand-over to other threads, even if it waits.
 const SLOW_READ: Duration = Duration::from_micros(250);
 /// A slow read outweighs this many fast ones.
 const SLOW_READ_SCORE: u32 = 4;
@@ -53,15 +54,15 @@ impl Device {
 
     /// Runs a read that the caches could not answer, and adds its time to the estimate.
     pub(crate) fn timed<T>(&self, read: impl FnOnce() -> T) -> T {
-        let began = self.clock.now();
+        let (began, sleeps) = (self.clock.now(), sleeps_of_thread());
         let found = read();
-        self.note(self.clock.now() - began);
+        self.note(self.clock.now() - began >= SLOW_READ && sleeps_of_thread() > sleeps);
         found
     }
 
-    fn note(&self, took: Duration) {
+    fn note(&self, was_slow: bool) {
         let old = self.score.load(Ordering::Relaxed);
-        let new = if took >= SLOW_READ { old + SLOW_READ_SCORE } else { old.saturating_sub(1) };
+        let new = if was_slow { old + SLOW_READ_SCORE } else { old.saturating_sub(1) };
         self.score.store(new.min(SCORE_MAX), Ordering::Relaxed);
     }
 
@@ -93,6 +94,16 @@ impl Device {
     }
 }
 
+/// How often the calling thread has waited for anything but the processor.
+fn sleeps_of_thread() -> libc::c_long {
+    // SAFETY: `rusage` has only integers, so zeros are valid. The kernel writes only into this value.
+    unsafe {
+        let mut usage: libc::rusage = std::mem::zeroed();
+        libc::getrusage(libc::RUSAGE_THREAD, &raw mut usage);
+        usage.ru_nvcsw
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use std::sync::Barrier;
@@ -105,11 +116,26 @@ mod tests {
         let device = Device::new();
         for (slow_one_in, is_slow) in [(10, false), (3, true), (100, false), (1, true)] {
             for _ in 0..20 {
-                (1..slow_one_in).for_each(|_| device.note(SLOW_READ / 10));
-                device.note(SLOW_READ * 100);
+                (1..slow_one_in).for_each(|_| device.note(false));
+                device.note(true);
             }
             assert_eq!(device.is_slow(), is_slow, "one read in {slow_one_in} is slow");
         }
+    }
+
+    #[test]
+    fn a_read_that_only_computes_does_not_make_the_device_slow() {
+        let device = Device::new();
+        let compute = || {
+            let until = device.clock.now() + 2 * SLOW_READ;
+            while device.clock.now() < until {}
+        };
+
+        (0..2 * SCORE_MAX).for_each(|_| device.timed(compute));
+        assert!(!device.is_slow());
+
+        (0..SCORE_MAX).for_each(|_| device.timed(|| std::thread::sleep(2 * SLOW_READ)));
+        assert!(device.is_slow());
     }
 
     #[tokio::test]
