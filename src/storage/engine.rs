@@ -151,6 +151,12 @@ pub trait Reader: Send + Sync + 'static {
         None
     }
 
+    /// Whether the recent scans of clients have found their blocks in memory.
+    #[doc(hidden)]
+    fn scan_probes(&self) -> Option<&crate::probes::Probes> {
+        None
+    }
+
     /// The index by which scans skip dead keys. It describes the newest state, so a snapshot has none.
     #[doc(hidden)]
     fn live_keys(&self) -> Option<&mvcc::LiveKeys> {

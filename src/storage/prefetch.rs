@@ -101,10 +101,7 @@ impl<'a> BatchReader<'a> {
         self.read(start, |tiers, tier| {
             let scan = || mvcc::scan_newest(tiers.reader, (start, end), reverse, limits, tier);
             let Some(device) = fast_device.filter(|_| tier == Tier::Cache) else { return scan() };
-            match device.scan_probes.run(|| Ok(scan()?.map_or(Lookup::NeedsDisk, Lookup::Found)))? {
-                Lookup::Found(page) => Ok(Some(page)),
-                Lookup::Missing | Lookup::NeedsDisk => Ok(None),
-            }
+            device.scan_probes.run_scan(scan)
         })
     }
 

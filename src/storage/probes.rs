@@ -14,7 +14,7 @@ const SAMPLE_ONE_IN: u32 = 16;
 
 /// The recent results of probes. Concurrent probes may lose a result, which does no harm.
 #[derive(Default)]
-pub(crate) struct Probes {
+pub struct Probes {
     /// Failures minus successes, from 0 to twice [`FAILURES_MAX`].
     failures: AtomicU32,
     skipped: AtomicU32,
@@ -32,6 +32,14 @@ impl Probes {
         let failures = if matches!(found, Lookup::NeedsDisk) { failures + 1 } else { failures.saturating_sub(1) };
         self.failures.store(failures.min(2 * FAILURES_MAX), Ordering::Relaxed);
         Ok(found)
+    }
+
+    /// Like [`Probes::run`], for a scan. `None` means that it needs the disk.
+    pub fn run_scan<T>(&self, probe: impl FnOnce() -> Result<Option<T>>) -> Result<Option<T>> {
+        Ok(match self.run(|| Ok(probe()?.map_or(Lookup::NeedsDisk, Lookup::Found)))? {
+            Lookup::Found(page) => Some(page),
+            Lookup::Missing | Lookup::NeedsDisk => None,
+        })
     }
 }
 

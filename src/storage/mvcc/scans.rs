@@ -130,7 +130,7 @@ impl IndexedScan {
         page.finish(reader, |start, end| Some(reader.cursor(Family::Data, start, end)))
     }
 
-    /// Like [`IndexedScan::read`], without blocking. Returns `None` if the page is long, or needs the disk.
+    /// Like [`IndexedScan::read`], without blocking. Returns `None` if the page is long, or probably needs the disk.
     pub fn read_cached(&self, reader: &dyn Reader, start: &[u8], end: &[u8]) -> Option<ScanResult> {
         if self.limits.rows_max > CACHED_ROWS_MAX {
             return None;
@@ -142,6 +142,21 @@ impl IndexedScan {
             None => None,
         };
 
+        // A scan seeks in every file, so a failed attempt costs nearly as much as the scan that follows it.
+        let attempt = || self.read_block_cache(reader, (start, end), writes);
+        match reader.scan_probes() {
+            Some(probes) => probes.run_scan(|| Ok(attempt())).ok()?,
+            None => attempt(),
+        }
+    }
+
+    /// Reads a page that the row cache lacks, if it is short and its blocks are in memory.
+    fn read_block_cache(
+        &self,
+        reader: &dyn Reader,
+        (start, end): (&[u8], &[u8]),
+        writes: Option<u64>,
+    ) -> Option<ScanResult> {
         let mut page = self.page(reader, start, end);
         page.steps_max = CACHED_STEPS_MAX;
         page.limits.bytes_max = self.limits.bytes_max.min(CACHED_BYTES_MAX);

@@ -100,6 +100,7 @@ pub struct Rocks {
     rows: RowCache,
     live_keys: mvcc::LiveKeys,
     probes: Probes,
+    scan_probes: Probes,
     misses: Arc<Misses>,
     database: Arc<Database>,
     /// The newest sequence number that a finished sync covered.
@@ -171,6 +172,7 @@ impl Rocks {
             rows: RowCache::new(options.row_cache_bytes),
             live_keys: mvcc::LiveKeys::new(mvcc::IndexThresholds::USUAL),
             probes: Probes::default(),
+            scan_probes: Probes::default(),
             misses: Misses::new(),
             database: Arc::new(Database { db, directory: Mutex::new(directory), cache, horizons }),
             synced: AtomicU64::new(synced),
@@ -340,6 +342,10 @@ impl Reader for Rocks {
 
     fn cached_cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Option<Box<dyn Cursor + 'a>> {
         Some(reader::cursor(self.db(), self.database.family(family), None, start, end, BlockCaching::OnlyCached))
+    }
+
+    fn scan_probes(&self) -> Option<&Probes> {
+        Some(&self.scan_probes)
     }
 
     fn live_keys(&self) -> Option<&mvcc::LiveKeys> {

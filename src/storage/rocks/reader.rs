@@ -302,6 +302,12 @@ mod tests {
         assert!(!is_cached(3_000, false), "the page has too many deletions");
         write(5_000..5_020, 7, Some(20_000));
         assert!(!is_cached(5_000, false), "the page has too many bytes");
+
+        // While most attempts fail, only a sample of them runs.
+        (0..100).for_each(|_| assert!(!is_cached(3_000, false)));
+        let cached = (0..32).filter(|_| is_cached(500, true)).count();
+        assert_eq!(cached, 2);
+        assert!((0..1_000).any(|_| is_cached(500, true) && is_cached(500, true)), "successes end the pause");
     }
 
     /// A lookup of uncached data reads only a few blocks, even if the cache is too small for the index of a table file.
