@@ -24,7 +24,7 @@ from .workloads import CALLERS, Sample, Workload
 OPERATIONS_MAX = 10_000_000  # of `trivet bench job`
 BESIDE_USER = "--keys-beside-user"
 UNCOUNTED = range(2**40, 2**40 + OPERATIONS_MAX)  # order numbers that no round reaches
-RESTARTS_MAX = 12  # a node compacts its data at eight new files
+RESTARTS_MAX = 12  # a node compacts its data at seven to nine new files
 
 
 def set_up(store: Store, shards: int) -> None:

@@ -342,6 +342,7 @@ async fn with_storage<T: Send + 'static>(
     options.block_cache_bytes = (config.block_cache_mb as usize) << 20;
     options.row_cache_bytes = (config.row_cache_mb as usize) << 20;
     options.write_buffer_bytes = (config.write_buffer_mb as usize) << 20;
+    options.node = config.id.0;
 
     let data = config.data.clone();
     let opened = runtime::spawn_blocking(move || {

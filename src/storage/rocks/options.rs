@@ -29,6 +29,8 @@ pub struct Options {
     pub write_buffer_bytes: usize,
     /// Threads for flushes and compactions. A store with a small block cache uses fewer.
     pub background_jobs: u16,
+    /// The id of the node. Stores with consecutive ids compact at different times, although they get the same writes.
+    pub node: u64,
 }
 
 impl Options {
@@ -41,6 +43,7 @@ impl Options {
             row_cache_bytes: 64 << 20,
             write_buffer_bytes: 48 << 20,
             background_jobs: jobs_for(std::thread::available_parallelism().map_or(1, usize::from)),
+            node: 1,
         }
     }
 
@@ -48,6 +51,11 @@ impl Options {
     fn affordable_jobs(&self) -> usize {
         let fitting = (self.block_cache_bytes / CACHE_BYTES_PER_JOB).max(JOBS_MIN);
         usize::from(self.background_jobs).clamp(1, fitting)
+    }
+
+    /// The number of new files of family `Data` that starts a compaction: one less than usual, the usual one, or one more.
+    fn data_files_before_compaction(&self) -> i32 {
+        DATA_FILES_BEFORE_COMPACTION - 1 + (self.node % 3) as i32
     }
 
     /// The capacity that keeps the block cache near its size. RocksDB does not count the allocator's rounding, which
@@ -105,8 +113,8 @@ pub(super) const RECYCLED_LOG_FILES: usize = 2;
 /// Number of new files of family `Log` that starts a compaction. By then most of their entries have been purged and
 /// need not be rewritten. Entries are read by scans of one group, so a few more files cost little.
 const LOG_FILES_BEFORE_COMPACTION: i32 = 8;
-/// Number of new files of family `Data` that starts a compaction. RocksDB's default is four. With eight, a scan looks
-/// into a few more files, but compaction rewrites data less often, which matters more: with four files, compaction
+/// The usual number of new files of family `Data` that starts a compaction. RocksDB's default is four. With eight, a scan
+/// looks into a few more files, but compaction rewrites data less often, which matters more: with four files, compaction
 /// takes two fifths of the processor time under a write load. Reads of single keys skip files by their filters.
 const DATA_FILES_BEFORE_COMPACTION: i32 = 8;
 /// The level that receives the new files of family `Data` holds at most this many memtables. Each compaction of new
@@ -187,7 +195,7 @@ pub(super) fn families(
     data.set_write_buffer_size(memtable);
     data.set_memtable_prefix_bloom_ratio(MEMTABLE_BLOOM);
     data.set_compaction_filter_factory(TrimFilterFactory::new(horizons.clone()));
-    data.set_level_zero_file_num_compaction_trigger(DATA_FILES_BEFORE_COMPACTION);
+    data.set_level_zero_file_num_compaction_trigger(options.data_files_before_compaction());
     data.set_max_bytes_for_level_base((memtable * BASE_LEVEL_MEMTABLES).min(BASE_LEVEL_BYTES_MAX) as u64);
     data.set_periodic_compaction_seconds(PERIODIC_COMPACTION_SECONDS);
 
@@ -313,6 +321,23 @@ mod tests {
 
         let base_level = store.property(Family::Data, "rocksdb.base-level");
         assert!((1..LAST_LEVEL).contains(&base_level), "new files go to level {base_level}");
+    }
+
+    #[test]
+    fn three_nodes_with_the_same_writes_compact_after_different_flushes() {
+        let first_compaction = |node| {
+            let directory = tempfile::tempdir().unwrap();
+            let store = Rocks::open(&Options { node, ..Options::new(directory.path()) }).unwrap();
+            (1..20).find(|&flushes| {
+                let mut batch = Batch::new();
+                batch.put(Family::Data, version::key(b"\0\0\0\x01key", Timestamp(flushes)), "value");
+                store.write(batch).unwrap();
+                store.flush_for_test();
+                store.property(Family::Data, "rocksdb.num-files-at-level0") == 0
+            })
+        };
+
+        assert_eq!([1, 2, 3].map(first_compaction), [Some(8), Some(9), Some(7)]);
     }
 
     #[test]
