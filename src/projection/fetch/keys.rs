@@ -5,7 +5,7 @@
 //! each possible key, and recognises its row by the values in it.
 
 use std::borrow::Cow;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use trivet_base::types::{FieldKind, Template};
@@ -43,8 +43,8 @@ struct Ambiguity {
     values: Vec<String>,
     /// The keys that a link may have given the row.
     link_keys: BTreeSet<Bytes>,
-    /// The values of the other rows to which a link would give the plain key.
-    other_values: BTreeSet<Vec<String>>,
+    /// The other rows that a link would store under one of the row's keys, each as that key and its values.
+    other_rows: BTreeSet<(Bytes, Vec<String>)>,
 }
 
 impl FetchKey {
@@ -82,15 +82,19 @@ impl FetchKey {
             Some(constant) => constant.to_owned(),
             None => text_at(field).unwrap_or_default().into_owned(),
         };
-        let mut ambiguity =
-            Ambiguity { values: self.template.fields().map(value_of).collect(), ..Ambiguity::default() };
+        let values = once_per_field(&self.template, self.template.fields().map(value_of));
+        let mut ambiguity = Ambiguity { values, ..Ambiguity::default() };
         for template in &self.link_templates {
             let values: Vec<String> = template.fields().map(value_of).collect();
-            ambiguity.link_keys.extend(link_keys(template, &values).filter(|key| *key != plain_key));
-
-            let owner = std::str::from_utf8(&plain_key).ok().and_then(|key| template.values(key));
-            if let Some(owner) = owner.filter(|owner| *owner != values) {
-                ambiguity.other_values.insert(owner.into_iter().map(str::to_owned).collect());
+            for key in link_keys(template, &values).chain([plain_key.clone()]) {
+                let split = std::str::from_utf8(&key).ok().and_then(|key| template.values(key));
+                if let Some(others) = split.filter(|split| *split != values) {
+                    let others = once_per_field(template, others.into_iter().map(str::to_owned));
+                    ambiguity.other_rows.insert((key.clone(), others));
+                }
+                if key != plain_key {
+                    ambiguity.link_keys.insert(key);
+                }
             }
         }
         Some(WantedRow { plain_key, ambiguity: (!ambiguity.link_keys.is_empty()).then(|| Box::new(ambiguity)) })
@@ -112,11 +116,21 @@ impl WantedRow {
     pub fn is(&self, key: &[u8], document: &Document<'_>) -> bool {
         let Some(ambiguity) = &self.ambiguity else { return true };
         let texts: Vec<Cow<'_, str>> = document.entries().filter_map(|(_, raw)| key_text(scalar_of(raw)?)).collect();
-        let has_all = |values: &Vec<String>| values.iter().all(|value| texts.iter().any(|text| text == value));
+        let has_all = |values: &[String]| {
+            values.iter().all(|value| {
+                texts.iter().filter(|text| *text == value).count() >= values.iter().filter(|it| *it == value).count()
+            })
+        };
+        let is_other_row = ambiguity.other_rows.iter().any(|(shared, values)| shared == key && has_all(values));
 
         // A link stores the columns of the key in each row, but an application need not.
-        has_all(&ambiguity.values) || (key == self.plain_key && !ambiguity.other_values.iter().any(has_all))
+        !is_other_row && (key == self.plain_key || has_all(&ambiguity.values))
     }
+}
+
+/// The values of a template's fields. A field that occurs twice is one column, so it gets one value.
+fn once_per_field(template: &Template, values: impl Iterator<Item = String>) -> Vec<String> {
+    template.fields().zip(values).collect::<BTreeMap<_, _>>().into_values().collect()
 }
 
 /// The keys that a link with this template gives these values, for each type that their columns may have.

@@ -13,7 +13,7 @@ use crate::Definition;
 type Table = BTreeMap<Bytes, Bytes>;
 type Columns = (&'static str, &'static str);
 
-const TEXTS: [&str; 9] = ["a", "b", "a/b", "b/a", "a/", "/", "a_b", "ab/c", "ab_c"];
+const TEXTS: [&str; 10] = ["a", "b", "a/a", "a/b", "b/a", "a/", "/", "a_b", "ab/c", "ab_c"];
 const BASE64: [&str; 5] = ["abcd", "ab/c", "/b/c", "////", "a/=="];
 
 /// The title that a fetch by `key` finds for each pair of values.
@@ -58,7 +58,7 @@ fn tables() -> impl Strategy<Value = ([FieldKind; 2], Vec<Columns>, Vec<Columns>
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: 100,
+        cases: 300,
         rng_seed: prop::test_runner::RngSeed::Fixed(1),
         failure_persistence: None,
         ..ProptestConfig::default()
