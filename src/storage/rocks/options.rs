@@ -330,7 +330,10 @@ mod tests {
             let store = Rocks::open(&Options { node, ..Options::new(directory.path()) }).unwrap();
             (1..20).find(|&flushes| {
                 let mut batch = Batch::new();
-                batch.put(Family::Data, version::key(b"\0\0\0\x01key", Timestamp(flushes)), "value");
+                // Files that do not overlap would only be moved.
+                for key in [b"\0\0\0\x01a", b"\0\0\0\x01z"] {
+                    batch.put(Family::Data, version::key(key, Timestamp(flushes)), "value");
+                }
                 store.write(batch).unwrap();
                 store.flush_for_test();
                 store.property(Family::Data, "rocksdb.num-files-at-level0") == 0
