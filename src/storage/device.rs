@@ -124,6 +124,7 @@ mod tests {
     }
 
     #[test]
+    #[expect(clippy::disallowed_methods, reason = "the thread itself must sleep")]
     fn a_read_that_only_computes_does_not_make_the_device_slow() {
         let device = Device::new();
         let compute = || {
