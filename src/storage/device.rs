@@ -54,7 +54,8 @@ impl Device {
 
     /// Runs a read that the caches could not answer, and adds its time to the estimate.
     pub(crate) fn timed<T>(&self, read: impl FnOnce() -> T) -> T {
-        let (began, sleeps) = (self.clock.now(), sleeps_of_thread());
+        let began = self.clock.now();
+        let sleeps = sleeps_of_thread();
         let found = read();
         self.note(self.clock.now() - began >= SLOW_READ && sleeps_of_thread() > sleeps);
         found

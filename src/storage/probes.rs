@@ -34,7 +34,7 @@ impl Probes {
         Ok(found)
     }
 
-    /// Like [`Probes::run`], for a scan. `None` means that it needs the disk.
+    /// Tries a scan in memory. Returns `None` if the scan needs the disk, or was skipped because it probably would.
     pub fn run_scan<T>(&self, probe: impl FnOnce() -> Result<Option<T>>) -> Result<Option<T>> {
         Ok(match self.run(|| Ok(probe()?.map_or(Lookup::NeedsDisk, Lookup::Found)))? {
             Lookup::Found(page) => Some(page),

@@ -21,7 +21,7 @@ enum Segment {
     Field(String),
 }
 
-/// What a field holds, as far as [`Template::unique_key`] depends on it.
+/// The type of a field's value. [`Template::unique_key`] escapes each type differently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum FieldKind {

@@ -13,7 +13,7 @@ use trivet_base::types::{FieldKind, Template};
 use crate::document::{Document, scalar_of};
 use crate::order::key_text;
 
-/// Begins the name of a field that stands for a constant of the template. The constant follows.
+/// Marks a field with a fixed value: the field `\0de` always has the value `de`.
 const CONSTANT_MARK: char = '\0';
 /// A fetch tries at most this many constants of its template as values of columns.
 const CONSTANTS_MAX: usize = 4;
@@ -54,7 +54,7 @@ impl FetchKey {
         let is_constant = |part: &str| !part.is_empty() && !part.contains(['{', '}']);
         let constants: Vec<usize> = (0..parts.len()).filter(|&index| is_constant(&parts[index])).collect();
 
-        // The first constants may be a prefix that the link has too, so they become fields last.
+        // Turn the constants into fields from right to left. In `shop/{sku}/de`, `shop` is probably no column.
         let mut link_templates = vec![template.clone()];
         for &index in constants.iter().rev().take(CONSTANTS_MAX) {
             parts[index] = format!("{{{CONSTANT_MARK}{}}}", parts[index]);

@@ -437,7 +437,8 @@ impl FetchPage<'_> {
             return place;
         }
 
-        let (row, place) = (Arc::new(row), self.fetched.len());
+        let row = Arc::new(row);
+        let place = self.fetched.len();
         self.fetched.push(None);
         wanted.count += 1;
         for key in row.keys() {

@@ -16,7 +16,7 @@ type Columns = (&'static str, &'static str);
 const TEXTS: [&str; 10] = ["a", "b", "a/a", "a/b", "b/a", "a/", "/", "a_b", "ab/c", "ab_c"];
 const BASE64: [&str; 5] = ["abcd", "ab/c", "/b/c", "////", "a/=="];
 
-/// The title that a fetch by `key` finds for each pair of values.
+/// Fetches a row for each pair of values, and returns the titles. A missing row gives null.
 fn titles(key: &str, table: &Table, wanted: &[Columns]) -> Vec<Value> {
     let text = format!(
         "name = 'v'\nkind = 'rekeyed'\n[[sources]]\ntable = 'items'\npartition_by = []\n\
@@ -36,7 +36,7 @@ fn title((first, second): Columns) -> Value {
     json!(format!("{first} and {second}"))
 }
 
-/// The table that a link with this template fills.
+/// Stores the rows under the keys that a link would give them.
 fn linked(template: &str, kinds: [FieldKind; 2], rows: &[Columns]) -> Table {
     let template = Template::parse(template).unwrap();
     let stored = |&(first, second): &Columns| {

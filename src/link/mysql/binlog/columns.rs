@@ -19,7 +19,7 @@ pub struct ColumnChange {
     name: String,
     /// The new type, if the column keeps its name and gets no values from the server.
     new_type: Option<ColumnType>,
-    /// The character sets that the clause names. A name in a string is unknown, and so empty.
+    /// The character sets that the clause names. A name in single quotes is empty here, because tokens omit such texts.
     charsets: Vec<String>,
 }
 

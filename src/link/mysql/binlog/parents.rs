@@ -15,8 +15,8 @@ use crate::mysql::table::MysqlColumn;
 use crate::mysql::value::MysqlType;
 use crate::source::{ParentKey, Reference};
 
-/// The two latest values of a `TIMESTAMP(6)`, in 2038 and, since MariaDB 11.5, in 2106. Under system versioning, they
-/// are the end of each row that exists now.
+/// With system versioning, each current row has the latest `TIMESTAMP(6)` as its end time. That time is in 2038, or in
+/// 2106 since MariaDB 11.5.
 const OPEN_ENDS: [&[u8]; 2] = [b"\x7f\xff\xff\xff\x0f\x42\x3f", b"\xff\xff\xff\xff\x0f\x42\x3f"];
 
 /// The logged columns of a parent table, with the keys that refer to it.
