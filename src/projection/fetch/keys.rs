@@ -20,6 +20,9 @@ const CONSTANTS_MAX: usize = 4;
 /// A fetch tries at most this many values both as text and as base64. It takes further ones for base64.
 const BINARY_GUESSES_MAX: usize = 3;
 
+/// The field that links from databases add to each row.
+const LINK_FIELD: &str = "_from";
+
 /// The template of a fetch.
 pub(super) struct FetchKey {
     pub template: Template,
@@ -121,6 +124,11 @@ impl WantedRow {
                 texts.iter().filter(|text| *text == value).count() >= values.iter().filter(|it| *it == value).count()
             })
         };
+
+        // An application may store any row under its plain key, so the values prove that it is the wanted one.
+        if key == self.plain_key && document.field(LINK_FIELD).is_none() && has_all(&ambiguity.values) {
+            return true;
+        }
         let is_other_row = ambiguity.other_rows.iter().any(|(shared, values)| shared == key && has_all(values));
 
         // A link stores the columns of the key in each row, but an application need not.

@@ -41,7 +41,8 @@ fn linked(template: &str, kinds: [FieldKind; 2], rows: &[Columns]) -> Table {
     let template = Template::parse(template).unwrap();
     let stored = |&(first, second): &Columns| {
         let key = template.unique_key(&[(first, kinds[0]), (second, kinds[1])]).unwrap();
-        (key, json!({"first": first, "second": second, "title": title((first, second))}).to_string().into())
+        let row = json!({"first": first, "second": second, "title": title((first, second)), "_from": "db/shop.t"});
+        (key, row.to_string().into())
     };
     rows.iter().map(stored).collect()
 }
@@ -93,4 +94,11 @@ fn a_row_of_an_application_is_found_by_its_plain_key_without_the_values_in_it() 
     let found = titles("{x}/{y}", &table, &[("ab/c", "d"), ("ab/c", "e")]);
 
     assert_eq!(found, [json!("wanted"), Value::Null]);
+}
+
+#[test]
+fn a_row_of_an_application_is_found_if_its_key_also_splits_into_the_swapped_values() {
+    let table = Table::from([("a/a/a".into(), r#"{"x":"a/a","y":"a","title":"wanted"}"#.into())]);
+
+    assert_eq!(titles("{x}/{y}", &table, &[("a/a", "a")]), [json!("wanted")]);
 }
