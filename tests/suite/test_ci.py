@@ -52,6 +52,9 @@ class Rotation(unittest.TestCase):
     def test_one_slice_runs_even_after_a_slow_build(self):
         self.assertIn("passed: first lint shipped s1\n", run_ci(first_minutes=35).stdout)
 
+    def test_no_slice_begins_that_could_outlast_the_job(self):
+        self.assertIn("passed: first lint shipped\nleft out: s1 s2 ", run_ci(first_minutes=55).stdout)
+
     def test_each_failed_part_fails_the_run(self):
         for part in ("first", "lint", "shipped", "s2"):
             ran = run_ci(failing=part)
