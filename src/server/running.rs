@@ -24,7 +24,7 @@ use super::settings::effects::{scrub, sizes};
 use super::{ConfigError, Error, damaged_store, memory_budget, metrics};
 use crate::ops::{self, Balancing, Checks, Endpoints, Http, Recorder};
 use crate::rest::Gateway;
-use crate::service::{EntryPoint, Grpc, GrpcOptions, Health};
+use crate::service::{EntryPoint, Grpc, GrpcOptions, Health, descriptors};
 
 /// How often the gauges of storage and memory are updated.
 const STORAGE_INTERVAL: Duration = Duration::from_secs(5);
@@ -342,6 +342,7 @@ async fn with_storage<T: Send + 'static>(
     options.block_cache_bytes = (config.block_cache_mb as usize) << 20;
     options.row_cache_bytes = (config.row_cache_mb as usize) << 20;
     options.write_buffer_bytes = (config.write_buffer_mb as usize) << 20;
+    options.open_files_max = options.open_files_max.min(descriptors::table_files_max());
     options.node = config.id.0;
 
     let data = config.data.clone();

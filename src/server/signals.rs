@@ -12,6 +12,7 @@ use super::config::memory;
 use super::links::RunnerSupervisor;
 use super::{Config, Error, Flags, Running, damaged_store, load, print, running};
 use crate::ops::logs;
+use crate::service::descriptors::{self, DESCRIPTORS_MIN};
 
 /// The exit code of a process ended by a second signal.
 const SECOND_SIGNAL_EXIT: i32 = 1;
@@ -46,6 +47,8 @@ pub fn serve(flags: &Flags) -> Result<(), Error> {
     }
 
     raise_descriptor_limit();
+    check_descriptor_limit()?;
+
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(config.workers(cores))
@@ -176,4 +179,18 @@ fn raise_descriptor_limit() {
     {
         tracing::warn!(%error, "the limit of open files cannot be raised and stays at {}", limit.current.unwrap_or(u64::MAX));
     }
+}
+
+/// Refuses a limit of open files at which clients could take the descriptors that the storage needs.
+fn check_descriptor_limit() -> Result<(), Error> {
+    let limit = descriptors::limit();
+    if limit >= DESCRIPTORS_MIN {
+        return Ok(());
+    }
+
+    let what = format!("the limit of open files is {limit}, but a node needs {DESCRIPTORS_MIN}");
+    Err(Error::System {
+        what,
+        source: io::Error::other("raise it with `ulimit -n`, or with LimitNOFILE under systemd"),
+    })
 }

@@ -31,6 +31,7 @@ mod changes;
 mod checkouts;
 mod clocks;
 mod command_line;
+mod connections;
 mod console;
 mod copies;
 mod dead_rows;

@@ -15,24 +15,14 @@ use std::time::Duration;
 use axum::body::{Body, HttpBody};
 use http_body_util::BodyExt;
 use parking_lot::Mutex;
-use rustix::process::{Resource, getrlimit};
 use trivet_base::runtime::{Clock, Guard, Instant};
 use trivet_base::types::{Error, Reason, Result};
 
-/// Maximum number of connections with a request for data in progress.
-const BUSY_MAX: usize = 4_096;
-/// Number of further connections, for probes, scrapers and browsers.
-const RESERVED: usize = 256;
+use crate::service::descriptors;
+
 /// A connection is closed after this long without a request, and a stream after this long without progress. Proxies
 /// usually close their idle connections after a minute, so they do not send a request into a closing one.
 const IDLE_MAX: Duration = Duration::from_secs(75);
-
-/// The limit of open connections. Each needs two file descriptors. Half of all descriptors remain for the storage and
-/// the gRPC port.
-pub(super) fn connections_max() -> usize {
-    let descriptors = getrlimit(Resource::Nofile).current.and_then(|limit| usize::try_from(limit).ok());
-    (descriptors.unwrap_or(usize::MAX) / 4).clamp(RESERVED, BUSY_MAX + RESERVED)
-}
 
 /// The open connections of the HTTP port.
 pub(super) struct HttpConnections {
@@ -146,7 +136,7 @@ impl Activity {
 impl ActiveRequest {
     /// Refuses a data request if only the connections reserved for probes are free.
     pub(super) fn check_limit(&self) -> Result<()> {
-        let limit = self.activity.all.max * BUSY_MAX / (BUSY_MAX + RESERVED);
+        let limit = descriptors::for_clients(self.activity.all.max);
         if self.others < limit {
             return Ok(());
         }

@@ -318,7 +318,7 @@ mod tests {
     async fn idle_connections_do_not_block_a_probe() {
         let (http, _) = start().await;
         let mut idle = Vec::new();
-        for _ in 0..crate::ops::connections::connections_max() {
+        for _ in 0..crate::service::descriptors::connections_max() {
             let mut stream = TcpStream::connect(http.address()).await.expect("it listens");
             stream.write_all(b"GET /livez HTTP/1.1\r\nhost: x\r\n\r\n").await.expect("it reads");
             stream.read_u8().await.expect("it answers");

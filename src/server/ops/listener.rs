@@ -13,7 +13,8 @@ use tokio::net::{TcpListener, TcpStream};
 use trivet_base::runtime::{self, Clock, Guarded, Instant};
 use trivet_node::security::{Certificates, MaybeTls, Peer, Port, is_handshake};
 
-use super::connections::{Activity, ConnectionSlot, HttpConnections, connections_max};
+use super::connections::{Activity, ConnectionSlot, HttpConnections};
+use crate::service::descriptors;
 use crate::service::{Recipient, Watched, show_progress};
 
 /// How often idle connections are closed.
@@ -58,7 +59,7 @@ pub(super) struct BoundedListener {
 impl BoundedListener {
     pub(super) fn new(listener: TcpListener, certificates: Option<Arc<Certificates>>) -> BoundedListener {
         let clock = Clock::system();
-        let open = HttpConnections::new(connections_max(), clock.clone());
+        let open = HttpConnections::new(descriptors::connections_max(), clock.clone());
         let next_sweep = clock.now();
         BoundedListener { listener, certificates, open, clock, next_sweep, handshakes: FuturesUnordered::new() }
     }

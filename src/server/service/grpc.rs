@@ -7,6 +7,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::Either;
 use futures::stream::{self, FuturesUnordered, StreamExt};
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::ReceiverStream;
@@ -18,9 +19,9 @@ use tonic::transport::Server;
 use tonic_health::ServingStatus;
 use tonic_health::pb::health_server::HealthServer;
 use tonic_health::server::{HealthReporter, HealthService};
-use tower::util::MapRequestLayer;
+use tower::{Service, service_fn};
 use trivet_base::runtime::{self, Attempts, Clock, Instant, Task};
-use trivet_base::types::Limits;
+use trivet_base::types::{self, Limits};
 use trivet_node::PeerService;
 use trivet_node::security::TrustedProxies;
 use trivet_wire as wire;
@@ -34,6 +35,7 @@ use super::approval::Approval;
 use super::auth::Auth;
 use super::backup::Backup;
 use super::cluster::Cluster;
+use super::descriptors;
 use super::edge::Edge;
 use super::entry_point::EntryPoint;
 use super::explain::{self, Explained};
@@ -152,9 +154,9 @@ impl Grpc {
         let edge = Edge::new(entry_point, limits, clock.clone());
         let health = HealthReporter::new();
         let keeper = edge.entry_point().node().and_then(|(node, _)| node.gatekeeper().cloned());
-        let connections = GrpcConnections::new(keeper);
+        let connections = GrpcConnections::new(keeper, descriptors::connections_max(), clock);
         let closing = CancellationToken::new();
-        let incoming = listen::accept(listener, connections.clone(), closing.clone(), clock);
+        let incoming = listen::accept(listener, connections.clone(), closing.clone());
 
         let library = Library::new(edge.clone());
         spawn_background_tasks(&edge, &library);
@@ -312,21 +314,29 @@ async fn serve_port(
 
 /// Serves one connection until it ends. It gets a server of its own, because tonic sends GOAWAY only on all connections
 /// of a server, when the stream of its connections ends.
-async fn serve_connection(connection: Connection, routes: Routes, options: GrpcOptions) {
+async fn serve_connection(connection: Connection, mut routes: Routes, options: GrpcOptions) {
     let switch = ConnectionSwitch::of(&connection);
     let until_dismissed = stream::pending().take_until(switch.dismissed());
     let incoming = stream::once(ready(io::Result::Ok(connection))).chain(until_dismissed);
 
-    let arrival = MapRequestLayer::new(move |request: http::Request<Body>| arrive(request, &switch, &options));
-    if let Err(error) = server().layer(arrival).serve_with_incoming_shutdown(routes, incoming, pending()).await {
+    // The routes are always ready, so they need not be polled before a call.
+    let service = service_fn(move |request| match arrive(request, &switch, &options) {
+        Ok(request) => Either::Left(routes.call(request)),
+        Err(error) => Either::Right(ready(Ok(wire::to_status(&error).into_http()))),
+    });
+    if let Err(error) = server().serve_with_incoming_shutdown(service, incoming, pending()).await {
         tracing::error!(%error, "a connection of the gRPC port cannot be served");
     }
 }
 
-/// Looks at each request before it is routed. Replaces the address of a trusted proxy by that of its caller.
-fn arrive(request: http::Request<Body>, switch: &ConnectionSwitch, options: &GrpcOptions) -> http::Request<Body> {
+/// Admits each request before it is routed. Replaces the address of a trusted proxy by that of its caller.
+fn arrive(
+    request: http::Request<Body>,
+    switch: &ConnectionSwitch,
+    options: &GrpcOptions,
+) -> types::Result<http::Request<Body>> {
     let (mut parts, body) = request.into_parts();
-    switch.note_call(parts.uri.path());
+    switch.admit_call(parts.uri.path())?;
     if parts.uri.path() == "/grpc.health.v1.Health/Check" {
         (options.on_health_check)();
     }
@@ -337,7 +347,7 @@ fn arrive(request: http::Request<Body>, switch: &ConnectionSwitch, options: &Grp
             caller.peer = Arc::new(peer);
         }
     }
-    http::Request::from_parts(parts, body)
+    Ok(http::Request::from_parts(parts, body))
 }
 
 async fn set_health(reporter: &HealthReporter, serving: bool) {

@@ -8,7 +8,7 @@
 //! A node with TLS also accepts a handshake. It still accepts HTTP/2 in plaintext, for health checks and to tell
 //! callers that they need TLS. [`GrpcConnections::watch`] closes connections that lose their right to stay open.
 //!
-//! At most [`CONNECTIONS_MAX`] connections are open. Further ones wait in the kernel's queue.
+//! A [`ConnectionLimit`] bounds the open connections. A client beyond it gets an error for its first call.
 //!
 //! A connection is *dismissed* with GOAWAY: its calls continue, and its client opens another connection for new ones.
 //! Its streams of jobs and of changes end with NOT_READY.
@@ -17,6 +17,7 @@
 //! a request. It then waits until its connections have ended. [`GrpcConnections::abort`] ends those that take too long.
 
 use std::collections::HashMap;
+use std::fmt::Display;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -24,26 +25,25 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::Context;
 use std::time::Duration;
 
-use futures::task::AtomicWaker;
 use metrics::{counter, gauge};
 use parking_lot::Mutex;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
+use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::sync::{CancellationToken, WaitForCancellationFutureOwned};
 use tonic::transport::server::Connected;
 use trivet_base::runtime::{self, Clock, Guard, Guarded, Instant};
+use trivet_base::types;
 use trivet_node::security::{Gatekeeper, MaybeTls, Peer, Port, is_handshake};
 
 use super::authority::AuthorityRewriter;
 use super::coalescing::Coalescing;
+use super::connection_limit::{ConnectionLimit, ConnectionSlot};
 use super::metrics::{CONNECTIONS, CONNECTIONS_REFUSED};
 use super::outbound::{Recipient, Watched, show_progress};
 use super::parts::Caller;
 
-/// Maximum number of open connections. A client needs one or a few. Each costs a file descriptor and some tens of KiB.
-pub const CONNECTIONS_MAX: usize = 4_096;
 /// How long a connection may take to send its first bytes.
 const PREFACE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The preface, with which every HTTP/2 connection begins.
@@ -62,13 +62,17 @@ const REFUSED_BYTES_MAX: u64 = 64 << 10;
 const ENDLESS_METHODS: [&str; 2] = ["/trivet.v1.Kv/Pipeline", "/trivet.internal.Peer/Frames"];
 /// The prefix of the methods that only nodes call.
 const METHODS_OF_NODES: &str = "/trivet.internal.";
+/// The prefix of the methods that probes call.
+const METHODS_OF_PROBES: &str = "/grpc.health.v1.";
 
 const NOT_HTTP1: &str = "This port speaks gRPC (HTTP/2). Metrics and health are served on the node's HTTP port.\n";
 
 /// The open connections of a port.
-#[derive(Clone, Default)]
+#[derive(Clone)]
 pub struct GrpcConnections {
     open: Arc<Mutex<OpenConnections>>,
+    limit: Arc<ConnectionLimit>,
+    refusals: Arc<RefusalLog>,
     /// Dismisses all connections, also those that arrive later.
     dismissal: CancellationToken,
     /// The security of the node; `None` without TLS.
@@ -85,10 +89,10 @@ struct OpenConnections {
 
 /// Ends one connection, and knows what it is used for.
 pub struct ConnectionSwitch {
-    off: AtomicBool,
+    slot: Arc<ConnectionSlot>,
+    refusals: Arc<RefusalLog>,
     /// Fires when the connection is dismissed or has ended.
     dismissal: CancellationToken,
-    reader: AtomicWaker,
     peer: Arc<Peer>,
     /// Whether the connection had no right to stay open at the last check. Only the loss of this right aborts it,
     /// because a connection that never had the right has no streams.
@@ -105,36 +109,54 @@ impl ConnectionSwitch {
         connection.stream().guard().switch.clone()
     }
 
-    /// Records that the connection carries a call of this method.
-    pub fn note_call(&self, method: &str) {
+    /// Admits a call of this method, and records what the connection is used for.
+    ///
+    /// Errors: `NOT_READY` if the port has no room for another client. The connection is then dismissed.
+    pub fn admit_call(&self, method: &str) -> types::Result<()> {
+        // A full port must answer probes, or the node would be restarted.
+        if method.starts_with(METHODS_OF_PROBES) {
+            return Ok(());
+        }
+
+        let is_of_node = method.starts_with(METHODS_OF_NODES);
+        if let Err(error) = self.slot.admit(is_of_node) {
+            if !self.dismissal.is_cancelled() {
+                self.refusals.note(self.peer.address, "grpc", &error.message);
+            }
+            self.dismissal.cancel();
+            return Err(error);
+        }
+
         if ENDLESS_METHODS.contains(&method) {
             self.has_endless_stream.store(true, Ordering::Relaxed);
         }
-        if method.starts_with(METHODS_OF_NODES) {
+        if is_of_node {
             self.is_of_node.store(true, Ordering::Relaxed);
         }
+        Ok(())
     }
 
     /// Ends when the connection is dismissed or has ended.
     pub fn dismissed(&self) -> WaitForCancellationFutureOwned {
         self.dismissal.clone().cancelled_owned()
     }
-
-    fn abort(&self) {
-        self.off.store(true, Ordering::Release);
-        self.reader.wake();
-    }
 }
 
 impl GrpcConnections {
-    /// The connections of a node with this security.
-    pub fn new(keeper: Option<Arc<Gatekeeper>>) -> GrpcConnections {
-        GrpcConnections { keeper, ..GrpcConnections::default() }
+    /// The connections of a node with this security. At most `connections_max` are open.
+    pub fn new(keeper: Option<Arc<Gatekeeper>>, connections_max: usize, clock: Clock) -> GrpcConnections {
+        GrpcConnections {
+            open: Arc::default(),
+            limit: ConnectionLimit::new(connections_max),
+            refusals: Arc::new(RefusalLog { clock, logged: Mutex::new(None) }),
+            dismissal: CancellationToken::new(),
+            keeper,
+        }
     }
 
     /// Aborts all open connections.
     pub fn abort(&self) {
-        self.switches().iter().for_each(|switch| switch.abort());
+        self.switches().iter().for_each(|switch| switch.slot.abort());
     }
 
     /// Dismisses all connections, now and from now on.
@@ -167,7 +189,7 @@ impl GrpcConnections {
             for switch in self.switches() {
                 let barred = keeper.must_close(&switch.peer);
                 if !switch.barred.swap(barred, Ordering::Relaxed) && barred {
-                    switch.abort();
+                    switch.slot.abort();
                 }
             }
         }
@@ -177,12 +199,12 @@ impl GrpcConnections {
         self.open.lock().switches.values().cloned().collect()
     }
 
-    fn enter(&self, stream: MaybeTls, peer: Peer, slot: OwnedSemaphorePermit) -> Connection {
+    fn enter(&self, stream: MaybeTls, peer: Peer, slot: Arc<ConnectionSlot>) -> Connection {
         let barred = !peer.tls && self.keeper.as_ref().is_some_and(|keeper| keeper.must_close(&peer));
         let switch = Arc::new(ConnectionSwitch {
-            off: false.into(),
+            slot,
+            refusals: self.refusals.clone(),
             dismissal: self.dismissal.child_token(),
-            reader: AtomicWaker::new(),
             peer: peer.into(),
             barred: barred.into(),
             has_endless_stream: false.into(),
@@ -193,13 +215,11 @@ impl GrpcConnections {
         let id = open.next;
         open.next += 1;
         open.switches.insert(id, switch.clone());
-        let count = open.switches.len();
-        assert!(count <= CONNECTIONS_MAX, "{count} connections are open, more than {CONNECTIONS_MAX}");
         gauge!(CONNECTIONS).increment(1);
 
         let recipient = Arc::new(Recipient::default());
         let stream = Watched::new(stream, recipient.clone());
-        let entry = ConnectionEntry { switch, recipient, id, connections: self.clone(), _slot: slot };
+        let entry = ConnectionEntry { switch, recipient, id, connections: self.clone() };
         AuthorityRewriter::new(Guarded::new(Coalescing::new(stream), entry))
     }
 }
@@ -209,25 +229,23 @@ pub fn accept(
     listener: TcpListener,
     connections: GrpcConnections,
     closing: CancellationToken,
-    clock: Clock,
 ) -> ReceiverStream<io::Result<Connection>> {
     // Passes the accepted connections to the server. The server takes them at once, so a capacity of one is enough.
     let (sender, receiver) = mpsc::channel(1);
     connections.open.lock().arrivals = Some(sender.downgrade());
 
-    let refusals = Arc::new(RefusalLog { clock, logged: Mutex::new(None) });
     runtime::spawn(async move {
-        let slots = Arc::new(Semaphore::new(CONNECTIONS_MAX));
         let greet = |stream, peer, slot| {
-            let greeting = NewConnection { stream, peer, slot, refusals: refusals.clone() };
-            runtime::spawn(greeting.run(connections.clone(), sender.clone()));
+            runtime::spawn(NewConnection { stream, peer }.run(slot, connections.clone(), sender.clone()));
         };
 
         let accept = async {
             loop {
-                let slot = slots.clone().acquire_owned().await.expect("the semaphore is never closed");
                 match listener.accept().await {
-                    Ok((stream, peer)) => greet(stream, peer, slot),
+                    Ok((stream, peer)) => {
+                        let slot = connections.limit.acquire().await;
+                        greet(stream, peer, slot);
+                    }
                     Err(_) => runtime::sleep(ACCEPT_PAUSE).await,
                 }
             }
@@ -240,7 +258,7 @@ pub fn accept(
 
         // Closing the socket resets the connections in its queue, so empty the queue right before.
         let Ok(listener) = listener.into_std() else { return };
-        let next = || slots.clone().try_acquire_owned().ok().and_then(|slot| Some((listener.accept().ok()?, slot)));
+        let next = || connections.limit.try_acquire().and_then(|slot| Some((listener.accept().ok()?, slot)));
         let queued: Vec<_> = std::iter::from_fn(next).collect();
         drop(listener);
         for ((stream, peer), slot) in queued {
@@ -256,12 +274,28 @@ pub fn accept(
 struct NewConnection {
     stream: TcpStream,
     peer: SocketAddr,
-    slot: OwnedSemaphorePermit,
-    refusals: Arc<RefusalLog>,
 }
 
 impl NewConnection {
-    async fn run(self, connections: GrpcConnections, sender: mpsc::Sender<io::Result<Connection>>) {
+    async fn run(
+        self,
+        slot: Arc<ConnectionSlot>,
+        connections: GrpcConnections,
+        sender: mpsc::Sender<io::Result<Connection>>,
+    ) {
+        let greeted = tokio::select! {
+            greeted = self.handshake(&connections) => greeted,
+            () = slot.aborted() => None,
+        };
+
+        if let Some((stream, peer)) = greeted {
+            // Sending fails if the port is closing and the server has already ended.
+            let _ = sender.send(Ok(connections.enter(stream, peer, slot))).await;
+        }
+    }
+
+    /// Returns the stream and its other end if the connection speaks HTTP/2, in plaintext or after a TLS handshake.
+    async fn handshake(self, connections: &GrpcConnections) -> Option<(MaybeTls, Peer)> {
         // Disables Nagle's algorithm, which delays small frames until the previous ones are acknowledged.
         let _ = self.stream.set_nodelay(true);
         show_progress(&self.stream);
@@ -270,33 +304,29 @@ impl NewConnection {
         let spoken = match runtime::timeout(PREFACE_TIMEOUT, self.stream.peek(&mut head)).await {
             None => "nothing",
             // The client has only checked whether the port is open.
-            Some(Ok(0) | Err(_)) => return,
+            Some(Ok(0) | Err(_)) => return None,
             Some(Ok(count)) if PREFACE.starts_with(&head[..count]) => {
-                let stream = MaybeTls::Left(self.stream);
-                let peer = Peer::plaintext(self.peer.ip());
-                // Sending fails if the port is closing and the server has already ended.
-                let _ = sender.send(Ok(connections.enter(stream, peer, self.slot))).await;
-                return;
+                return Some((MaybeTls::Left(self.stream), Peer::plaintext(self.peer.ip())));
             }
             Some(Ok(count)) => guess_protocol(&head[..count]),
         };
 
+        let refusals = &connections.refusals;
         if let ("tls", Some(keeper)) = (spoken, &connections.keeper) {
             match runtime::timeout(PREFACE_TIMEOUT, keeper.certificates().accept(Port::Grpc, self.stream)).await {
-                Some(Ok((stream, peer))) => drop(sender.send(Ok(connections.enter(stream, peer, self.slot))).await),
-                Some(Err(error)) => {
-                    self.refusals.note(self.peer, spoken, &format!("the TLS handshake failed ({error})"))
-                }
-                None => self.refusals.note(self.peer, spoken, "the TLS handshake took too long"),
+                Some(Ok(accepted)) => return Some(accepted),
+                Some(Err(error)) => refusals.note(self.peer, spoken, &format!("the TLS handshake failed ({error})")),
+                None => refusals.note(self.peer, spoken, "the TLS handshake took too long"),
             }
-            return;
+            return None;
         }
 
         let why = if spoken == "tls" { "this node runs without TLS" } else { "this port speaks gRPC over HTTP/2" };
-        self.refusals.note(self.peer, spoken, why);
+        refusals.note(self.peer, spoken, why);
         if spoken == "http1" {
             refuse_http1(self.stream).await;
         }
+        None
     }
 }
 
@@ -331,7 +361,7 @@ struct RefusalLog {
 }
 
 impl RefusalLog {
-    fn note(&self, peer: SocketAddr, spoken: &'static str, why: &str) {
+    fn note(&self, peer: impl Display, spoken: &'static str, why: &str) {
         counter!(CONNECTIONS_REFUSED, "spoke" => spoken).increment(1);
         let now = self.clock.now();
         let mut logged = self.logged.lock();
@@ -351,7 +381,6 @@ pub struct ConnectionEntry {
     recipient: Arc<Recipient>,
     id: u64,
     connections: GrpcConnections,
-    _slot: OwnedSemaphorePermit,
 }
 
 impl Drop for ConnectionEntry {
@@ -364,9 +393,8 @@ impl Drop for ConnectionEntry {
 
 impl Guard for ConnectionEntry {
     fn may_read(&self, context: &mut Context<'_>) -> io::Result<()> {
-        self.switch.reader.register(context.waker());
-        // Read the switch after registering the waker, so that an abort in between is not missed.
-        if self.switch.off.load(Ordering::Acquire) { Err(io::ErrorKind::ConnectionAborted.into()) } else { Ok(()) }
+        let is_aborted = self.switch.slot.poll_aborted(context).is_ready();
+        if is_aborted { Err(io::ErrorKind::ConnectionAborted.into()) } else { Ok(()) }
     }
 }
 
@@ -389,12 +417,14 @@ mod tests {
 
     use super::*;
 
+    const CONNECTIONS_MAX: usize = 8;
+
     async fn port() -> (SocketAddr, GrpcConnections, CancellationToken, ReceiverStream<io::Result<Connection>>) {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let address = listener.local_addr().expect("bound");
-        let connections = GrpcConnections::default();
+        let connections = GrpcConnections::new(None, CONNECTIONS_MAX, Clock::system());
         let closing = CancellationToken::new();
-        let incoming = accept(listener, connections.clone(), closing.clone(), Clock::system());
+        let incoming = accept(listener, connections.clone(), closing.clone());
         (address, connections, closing, incoming)
     }
 
@@ -429,6 +459,24 @@ mod tests {
         let (address, _connections, _closing, _incoming) = port().await;
         let said = runtime::timeout(Duration::from_secs(60), say(address, b"")).await;
         assert_eq!(said.expect("the port closes the connection"), "");
+    }
+
+    #[tokio::test]
+    async fn a_new_connection_replaces_the_oldest_silent_one() {
+        let (address, _connections, _closing, mut incoming) = port().await;
+        let mut silent = Vec::new();
+        for _ in 0..CONNECTIONS_MAX {
+            silent.push(TcpStream::connect(address).await.expect("it listens"));
+        }
+
+        let mut guest = TcpStream::connect(address).await.expect("it listens");
+        guest.write_all(PREFACE).await.expect("it accepts");
+        let _connection = incoming.next().await.expect("open").expect("accepted");
+        assert_eq!(silent[0].read(&mut [0; 1]).await.expect("closed"), 0);
+
+        silent[1].write_all(PREFACE).await.expect("it accepts");
+        let next = runtime::timeout(Duration::from_secs(60), incoming.next()).await;
+        assert!(next.is_some(), "the second connection is still open");
     }
 
     #[tokio::test]

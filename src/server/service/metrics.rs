@@ -36,8 +36,8 @@ pub const QUEUE_JOBS: &str = "trivet_queue_jobs";
 /// How long the oldest ready job has been due, by queue.
 pub const QUEUE_OLDEST: &str = "trivet_queue_oldest_seconds";
 
-/// The protocols of refused connections, as values of the label `spoke`.
-pub const PROTOCOLS: [&str; 4] = ["nothing", "tls", "http1", "other"];
+/// The protocols of refused connections, as values of the label `spoke`. `grpc` means that the port was full.
+pub const PROTOCOLS: [&str; 5] = ["nothing", "tls", "http1", "grpc", "other"];
 
 /// Registers the metrics of this module with their descriptions and labels.
 pub fn describe() {

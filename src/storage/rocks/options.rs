@@ -29,6 +29,8 @@ pub struct Options {
     pub write_buffer_bytes: usize,
     /// Threads for flushes and compactions. A store with a small block cache uses fewer.
     pub background_jobs: u16,
+    /// Maximum number of table files kept open. Others are opened again when they are read.
+    pub open_files_max: usize,
     /// The id of the node. Stores with consecutive ids compact at different times, although they get the same writes.
     pub node: u64,
 }
@@ -43,6 +45,7 @@ impl Options {
             row_cache_bytes: 64 << 20,
             write_buffer_bytes: 48 << 20,
             background_jobs: jobs_for(std::thread::available_parallelism().map_or(1, usize::from)),
+            open_files_max: OPEN_FILES_MAX,
             node: 1,
         }
     }
@@ -122,8 +125,8 @@ const DATA_FILES_BEFORE_COMPACTION: i32 = 8;
 const BASE_LEVEL_MEMTABLES: usize = 2 * DATA_FILES_BEFORE_COMPACTION as usize;
 /// Largest size of that level, which is RocksDB's default.
 const BASE_LEVEL_BYTES_MAX: usize = 256 << 20;
-/// Maximum number of table files kept open. Others are opened again when they are read.
-const OPEN_FILES_MAX: i32 = 512;
+/// The default of [`Options::open_files_max`].
+const OPEN_FILES_MAX: usize = 512;
 /// Table files are written to the disk in steps of this size, so that the log's fsync never waits for the whole output
 /// of a flush.
 const WRITEBACK_BYTES: u64 = 1 << 20;
@@ -165,7 +168,7 @@ pub(super) fn database(options: &Options) -> rocksdb::Options {
     // The compaction filter must see all versions of a key in one pass, so a compaction must not be split.
     db.set_max_subcompactions(1);
     db.set_bytes_per_sync(WRITEBACK_BYTES);
-    db.set_max_open_files(OPEN_FILES_MAX);
+    db.set_max_open_files(i32::try_from(options.open_files_max).unwrap_or(i32::MAX));
     db.set_max_file_opening_threads(2);
 
     // A node has few writers and few cores. A writer that spins while it waits for the write queue takes the core from

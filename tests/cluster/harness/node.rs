@@ -32,6 +32,8 @@ pub struct Node {
     pub environment: Vec<(&'static str, PathBuf)>,
     /// Settings, each passed with `--set`.
     pub settings: Vec<String>,
+    /// Hard limit of the files that the process may open. `None` keeps that of the tests.
+    pub open_files_max: Option<u32>,
     process: Option<Child>,
 }
 
@@ -48,6 +50,7 @@ impl Node {
             program: super::binary_path(),
             environment: Vec::new(),
             settings: Vec::new(),
+            open_files_max: None,
             process: None,
         }
     }
@@ -69,7 +72,14 @@ impl Node {
 
     /// Command that runs this node.
     pub fn command(&self) -> Command {
-        let mut command = super::run(&self.program);
+        let mut command = match self.open_files_max {
+            None => super::run(&self.program),
+            Some(limit) => {
+                let mut command = super::run(Path::new("prlimit"));
+                command.arg(format!("--nofile={limit}")).arg(&self.program);
+                command
+            }
+        };
         // As in cluster/up. jepsen tests the default on such machines.
         if std::thread::available_parallelism().is_ok_and(|cores| cores.get() <= 2) {
             command.env("TRIVET_WORKER_THREADS", "1");
