@@ -146,9 +146,13 @@ class OrderService(Shop):
         cluster = self.store.cluster
         node = self.leaders()[0] % len(cluster.nodes) + 1
         fresh = self.bytes_after_restart(node)
+
+        # Compare with the last size, because the first restart may already have started a compaction.
+        last = fresh
         for _ in range(RESTARTS_MAX):
-            if (size := self.bytes_after_restart(node)) < fresh:
+            if (size := self.bytes_after_restart(node)) < last:
                 return fresh, size
+            last = size
         sys.exit(f"the files of node {node} have not shrunk after {RESTARTS_MAX} restarts: choose other --job-orders")
 
     def bytes_after_restart(self, node: int) -> float:
