@@ -63,6 +63,8 @@ where
 
 /// The header with the id of the cluster that a call is intended for.
 pub const CLUSTER_HEADER: &str = "trivet-cluster";
+/// The header that marks a connection on which a node forwards calls. It gives no rights.
+pub const FORWARDING_HEADER: &str = "trivet-forwarding";
 
 /// The cluster that a caller's requests are intended for. Not set until the caller knows the cluster's id.
 pub type Meant = Arc<OnceLock<ClusterId>>;
@@ -73,6 +75,7 @@ pub struct Channel {
     transport: Transport,
     meant: Meant,
     token: Option<AccessToken>,
+    is_forwarding: bool,
 }
 
 #[derive(Clone)]
@@ -166,7 +169,9 @@ impl Channel {
             (None, None) if address.parse::<SocketAddr>().is_ok() => Transport::Tcp(endpoint.connect().await?),
             (None, tls) => Transport::Tcp(over_tcp(tls, address.into(), endpoint.clone()).await?),
         };
-        Ok(Channel { transport, meant: Meant::default(), token: credentials.token.clone() })
+
+        let token = credentials.token.clone();
+        Ok(Channel { transport, meant: Meant::default(), token, is_forwarding: credentials.is_forwarding })
     }
 
     /// Returns the same connection for calls to the cluster in `meant`. Nodes of other clusters refuse these calls.
@@ -203,7 +208,12 @@ impl std::fmt::Debug for Channel {
 impl From<Simulated> for Channel {
     /// A channel to services in this process.
     fn from(services: Simulated) -> Channel {
-        Channel { transport: Transport::Simulated(services), meant: Meant::default(), token: None }
+        Channel {
+            transport: Transport::Simulated(services),
+            meant: Meant::default(),
+            token: None,
+            is_forwarding: false,
+        }
     }
 }
 
@@ -227,6 +237,9 @@ impl Service<http::Request<Body>> for Channel {
         }
         if let Some(token) = &self.token {
             request.headers_mut().insert(http::header::AUTHORIZATION, token.0.clone());
+        }
+        if self.is_forwarding {
+            request.headers_mut().insert(FORWARDING_HEADER, http::HeaderValue::from_static("1"));
         }
 
         match &mut self.transport {

@@ -198,6 +198,7 @@ impl AccessToken {
 pub struct Credentials {
     pub(super) tls: Option<Tls>,
     pub(super) token: Option<AccessToken>,
+    pub(super) is_forwarding: bool,
 }
 
 impl Credentials {
@@ -208,7 +209,13 @@ impl Credentials {
         if token.is_some() && tls.is_none() {
             return Err(Error::invalid("a token is never sent without TLS: give --ca FILE, or set `Options::tls`"));
         }
-        Ok(Credentials { tls, token })
+        Ok(Credentials { tls, token, is_forwarding: false })
+    }
+
+    /// The same credentials, for a connection on which a node forwards calls. A full port still admits it.
+    #[doc(hidden)]
+    pub fn for_forwarding(self) -> Credentials {
+        Credentials { is_forwarding: true, ..self }
     }
 
     /// Whether a running node calls with its own certificate.
@@ -219,6 +226,6 @@ impl Credentials {
 
 impl From<Tls> for Credentials {
     fn from(tls: Tls) -> Credentials {
-        Credentials { tls: Some(tls), token: None }
+        Credentials { tls: Some(tls), ..Credentials::default() }
     }
 }

@@ -96,7 +96,7 @@ async fn a_node_rejoins_although_clients_have_filled_the_others() {
     let read = eventually("a read through node 3", async || cluster.kv(3).get(get("t", "k")).await).await;
     assert_eq!(read.into_inner().found.expect("the row").value, "v");
 
-    // The Rust client reaches the leader through the one node that has room.
+    // The Rust client reaches the leader through the one node that admits it.
     cluster.trivet(&["put", "t", "k", "w"]).ok();
 }
 

@@ -185,7 +185,7 @@ impl Routing {
 
         let meant = self.member.identity().map(|identity| OnceLock::from(identity.cluster)).unwrap_or_default();
         let clock = self.member.clock().clone();
-        let credentials = self.member.options().credentials.clone();
+        let credentials = self.member.options().credentials.clone().for_forwarding();
         let connection = Connection::meant_for(Arc::new(meant), credentials, Arc::default(), address.as_str(), clock);
         let connection = Arc::new(connection);
         self.connections.write().insert(node, (address, connection.clone()));

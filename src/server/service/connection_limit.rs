@@ -38,7 +38,7 @@ struct State {
     unused: BTreeMap<u64, Weak<ConnectionSlot>>,
 }
 
-/// The right of one connection to be open. Dropping it makes room for another connection.
+/// The right of one connection to be open. Dropping it frees the slot for another connection.
 pub struct ConnectionSlot {
     id: u64,
     limit: Arc<ConnectionLimit>,
@@ -117,9 +117,9 @@ impl ConnectionSlot {
             return Ok(());
         }
 
-        let has_room = is_of_node || state.admitted < self.limit.admitted_max;
+        let is_within_limit = is_of_node || state.admitted < self.limit.admitted_max;
         let is_replaced = !state.unused.contains_key(&self.id);
-        if !has_room || is_replaced {
+        if !is_within_limit || is_replaced {
             let text = format!(
                 "this node has reached its limit of {} connections: close idle clients, or use another node",
                 self.limit.admitted_max

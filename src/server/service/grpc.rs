@@ -336,7 +336,7 @@ fn arrive(
     options: &GrpcOptions,
 ) -> types::Result<http::Request<Body>> {
     let (mut parts, body) = request.into_parts();
-    switch.admit_call(parts.uri.path())?;
+    switch.admit_call(parts.uri.path(), &parts.headers)?;
     if parts.uri.path() == "/grpc.health.v1.Health/Check" {
         (options.on_health_check)();
     }

@@ -32,10 +32,12 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::sync::{CancellationToken, WaitForCancellationFutureOwned};
+use tonic::codegen::http::HeaderMap;
 use tonic::transport::server::Connected;
 use trivet_base::runtime::{self, Clock, Guard, Guarded, Instant};
 use trivet_base::types;
 use trivet_node::security::{Gatekeeper, MaybeTls, Peer, Port, is_handshake};
+use trivet_wire::channel::FORWARDING_HEADER;
 
 use super::authority::AuthorityRewriter;
 use super::coalescing::Coalescing;
@@ -111,14 +113,14 @@ impl ConnectionSwitch {
 
     /// Admits a call of this method, and records what the connection is used for.
     ///
-    /// Errors: `NOT_READY` if the port has no room for another client. The connection is then dismissed.
-    pub fn admit_call(&self, method: &str) -> types::Result<()> {
+    /// Errors: `NOT_READY` if the port cannot take another client. The connection is then dismissed.
+    pub fn admit_call(&self, method: &str, headers: &HeaderMap) -> types::Result<()> {
         // A full port must answer probes, or the node would be restarted.
         if method.starts_with(METHODS_OF_PROBES) {
             return Ok(());
         }
 
-        let is_of_node = method.starts_with(METHODS_OF_NODES);
+        let is_of_node = method.starts_with(METHODS_OF_NODES) || headers.contains_key(FORWARDING_HEADER);
         if let Err(error) = self.slot.admit(is_of_node) {
             if !self.dismissal.is_cancelled() {
                 self.refusals.note(self.peer.address, "grpc", &error.message);
