@@ -5,7 +5,7 @@
 //!
 //! How a call is processed:
 //! - `listen` accepts connections that speak HTTP/2, and ends them. `authority` corrects the invalid authority that some clients send.
-//! - `connection_limit` keeps some connections for other nodes. `descriptors` derives the limit from that of open files.
+//!   `descriptors` derives the limit of connections from that of open files.
 //! - On a node with TLS, `guard` identifies the caller and checks its rights. `guard::methods` has the record of
 //!   each method, which nodes without TLS use too.
 //! - `serving` refuses calls for another cluster, and all calls until the node has loaded the catalog.
@@ -48,7 +48,6 @@ mod backup;
 mod clearance;
 mod cluster;
 mod coalescing;
-mod connection_limit;
 mod deadline;
 pub(crate) mod descriptors;
 mod edge;

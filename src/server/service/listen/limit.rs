@@ -17,7 +17,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use trivet_base::runtime;
 use trivet_base::types::{Error, Reason, Result};
 
-use super::descriptors;
+use crate::service::descriptors;
 
 /// How long a new connection waits for an aborted one to end, before it aborts another one.
 const ABORT_TIMEOUT: Duration = Duration::from_millis(50);

@@ -8,43 +8,32 @@
 //! A node with TLS also accepts a handshake. It still accepts HTTP/2 in plaintext, for health checks and to tell
 //! callers that they need TLS. [`GrpcConnections::watch`] closes connections that lose their right to stay open.
 //!
-//! A [`ConnectionLimit`] bounds the open connections. A client beyond it gets an error for its first call.
-//!
-//! A connection is *dismissed* with GOAWAY: its calls continue, and its client opens another connection for new ones.
-//! Its streams of jobs and of changes end with NOT_READY.
+//! `limit` bounds the open connections, and `connections` lists them. A client beyond the limit gets an error for its
+//! first call.
 //!
 //! When the port closes, it still serves the connections in the kernel's queue, because their callers may have sent
 //! a request. It then waits until its connections have ended. [`GrpcConnections::abort`] ends those that take too long.
 
-use std::collections::HashMap;
-use std::fmt::Display;
+mod connections;
+mod limit;
+mod refusals;
+
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::task::Context;
 use std::time::Duration;
 
-use metrics::{counter, gauge};
-use parking_lot::Mutex;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
-use tokio_util::sync::{CancellationToken, WaitForCancellationFutureOwned};
-use tonic::codegen::http::HeaderMap;
-use tonic::transport::server::Connected;
-use trivet_base::runtime::{self, Clock, Guard, Guarded, Instant};
-use trivet_base::types;
-use trivet_node::security::{Gatekeeper, MaybeTls, Peer, Port, is_handshake};
-use trivet_wire::channel::FORWARDING_HEADER;
+use tokio_util::sync::CancellationToken;
+use trivet_base::runtime;
+use trivet_node::security::{MaybeTls, Peer, Port, is_handshake};
 
-use super::authority::AuthorityRewriter;
-use super::coalescing::Coalescing;
-use super::connection_limit::{ConnectionLimit, ConnectionSlot};
-use super::metrics::{CONNECTIONS, CONNECTIONS_REFUSED};
-use super::outbound::{Recipient, Watched, show_progress};
-use super::parts::Caller;
+pub use self::connections::{Connection, ConnectionSwitch, GrpcConnections};
+use self::limit::ConnectionSlot;
+use super::outbound::show_progress;
 
 /// How long a connection may take to send its first bytes.
 const PREFACE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -52,179 +41,11 @@ const PREFACE_TIMEOUT: Duration = Duration::from_secs(5);
 const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 /// Pause after a failed accept, so that the loop does not spin. The usual cause is a lack of file descriptors.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
-/// How often open connections are checked for expired certificates and forbidden plaintext.
-const CHECK_EVERY: Duration = Duration::from_millis(500);
-/// Shortest time between two log lines about refused connections.
-const LOG_INTERVAL: Duration = Duration::from_secs(60);
 /// Maximum number of bytes of a refused HTTP/1 request that are read and discarded. If the request is not read, the
 /// client may not receive the response.
 const REFUSED_BYTES_MAX: u64 = 64 << 10;
 
-/// The methods whose streams end only when the node stops.
-const ENDLESS_METHODS: [&str; 2] = ["/trivet.v1.Kv/Pipeline", "/trivet.internal.Peer/Frames"];
-/// The prefix of the methods that only nodes call.
-const METHODS_OF_NODES: &str = "/trivet.internal.";
-/// The prefix of the methods that probes call.
-const METHODS_OF_PROBES: &str = "/grpc.health.v1.";
-
 const NOT_HTTP1: &str = "This port speaks gRPC (HTTP/2). Metrics and health are served on the node's HTTP port.\n";
-
-/// The open connections of a port.
-#[derive(Clone)]
-pub struct GrpcConnections {
-    open: Arc<Mutex<OpenConnections>>,
-    limit: Arc<ConnectionLimit>,
-    refusals: Arc<RefusalLog>,
-    /// Dismisses all connections, also those that arrive later.
-    dismissal: CancellationToken,
-    /// The security of the node; `None` without TLS.
-    keeper: Option<Arc<Gatekeeper>>,
-}
-
-#[derive(Default)]
-struct OpenConnections {
-    next: u64,
-    switches: HashMap<u64, Arc<ConnectionSwitch>>,
-    /// Alive while the port listens, or a connection has not finished its handshake.
-    arrivals: Option<mpsc::WeakSender<io::Result<Connection>>>,
-}
-
-/// Ends one connection, and knows what it is used for.
-pub struct ConnectionSwitch {
-    slot: Arc<ConnectionSlot>,
-    refusals: Arc<RefusalLog>,
-    /// Fires when the connection is dismissed or has ended.
-    dismissal: CancellationToken,
-    peer: Arc<Peer>,
-    /// Whether the connection had no right to stay open at the last check. Only the loss of this right aborts it,
-    /// because a connection that never had the right has no streams.
-    barred: AtomicBool,
-    /// Whether the connection has carried a stream of a node or of a Rust client. Such streams never end by themselves.
-    has_endless_stream: AtomicBool,
-    /// Whether another node has sent requests on the connection.
-    is_of_node: AtomicBool,
-}
-
-impl ConnectionSwitch {
-    /// The switch of this connection.
-    pub fn of(connection: &Connection) -> Arc<ConnectionSwitch> {
-        connection.stream().guard().switch.clone()
-    }
-
-    /// Admits a call of this method, and records what the connection is used for.
-    ///
-    /// Errors: `NOT_READY` if the port cannot take another client. The connection is then dismissed.
-    pub fn admit_call(&self, method: &str, headers: &HeaderMap) -> types::Result<()> {
-        // A full port must answer probes, or the node would be restarted.
-        if method.starts_with(METHODS_OF_PROBES) {
-            return Ok(());
-        }
-
-        let is_of_node = method.starts_with(METHODS_OF_NODES) || headers.contains_key(FORWARDING_HEADER);
-        if let Err(error) = self.slot.admit(is_of_node) {
-            if !self.dismissal.is_cancelled() {
-                self.refusals.note(self.peer.address, "grpc", &error.message);
-            }
-            self.dismissal.cancel();
-            return Err(error);
-        }
-
-        if ENDLESS_METHODS.contains(&method) {
-            self.has_endless_stream.store(true, Ordering::Relaxed);
-        }
-        if is_of_node {
-            self.is_of_node.store(true, Ordering::Relaxed);
-        }
-        Ok(())
-    }
-
-    /// Ends when the connection is dismissed or has ended.
-    pub fn dismissed(&self) -> WaitForCancellationFutureOwned {
-        self.dismissal.clone().cancelled_owned()
-    }
-}
-
-impl GrpcConnections {
-    /// The connections of a node with this security. At most `connections_max` are open.
-    pub fn new(keeper: Option<Arc<Gatekeeper>>, connections_max: usize, clock: Clock) -> GrpcConnections {
-        GrpcConnections {
-            open: Arc::default(),
-            limit: ConnectionLimit::new(connections_max),
-            refusals: Arc::new(RefusalLog { clock, logged: Mutex::new(None) }),
-            dismissal: CancellationToken::new(),
-            keeper,
-        }
-    }
-
-    /// Aborts all open connections.
-    pub fn abort(&self) {
-        self.switches().iter().for_each(|switch| switch.slot.abort());
-    }
-
-    /// Dismisses all connections, now and from now on.
-    pub fn dismiss_all(&self) {
-        self.dismissal.cancel();
-    }
-
-    /// Dismisses the open connections of clients, so that a load balancer can give them another node. Nodes mean this
-    /// very node, and a Rust client replaces its connection by itself, because its stream would outlast the dismissal.
-    pub fn dismiss_clients(&self) {
-        for switch in self.switches() {
-            if !switch.has_endless_stream.load(Ordering::Relaxed) && !switch.is_of_node.load(Ordering::Relaxed) {
-                switch.dismissal.cancel();
-            }
-        }
-    }
-
-    /// Whether the port is closed, and only connections with endless streams are left.
-    pub fn have_left(&self) -> bool {
-        let open = self.open.lock();
-        open.arrivals.as_ref().is_none_or(|arrivals| arrivals.strong_count() == 0)
-            && open.switches.values().all(|switch| switch.has_endless_stream.load(Ordering::Relaxed))
-    }
-
-    /// Aborts each connection when its certificate lapses, or when the cluster forbids plaintext. Never returns.
-    async fn watch(&self) {
-        let Some(keeper) = &self.keeper else { return std::future::pending().await };
-        loop {
-            runtime::sleep(CHECK_EVERY).await;
-            for switch in self.switches() {
-                let barred = keeper.must_close(&switch.peer);
-                if !switch.barred.swap(barred, Ordering::Relaxed) && barred {
-                    switch.slot.abort();
-                }
-            }
-        }
-    }
-
-    fn switches(&self) -> Vec<Arc<ConnectionSwitch>> {
-        self.open.lock().switches.values().cloned().collect()
-    }
-
-    fn enter(&self, stream: MaybeTls, peer: Peer, slot: Arc<ConnectionSlot>) -> Connection {
-        let barred = !peer.tls && self.keeper.as_ref().is_some_and(|keeper| keeper.must_close(&peer));
-        let switch = Arc::new(ConnectionSwitch {
-            slot,
-            refusals: self.refusals.clone(),
-            dismissal: self.dismissal.child_token(),
-            peer: peer.into(),
-            barred: barred.into(),
-            has_endless_stream: false.into(),
-            is_of_node: false.into(),
-        });
-
-        let mut open = self.open.lock();
-        let id = open.next;
-        open.next += 1;
-        open.switches.insert(id, switch.clone());
-        gauge!(CONNECTIONS).increment(1);
-
-        let recipient = Arc::new(Recipient::default());
-        let stream = Watched::new(stream, recipient.clone());
-        let entry = ConnectionEntry { switch, recipient, id, connections: self.clone() };
-        AuthorityRewriter::new(Guarded::new(Coalescing::new(stream), entry))
-    }
-}
 
 /// Accepts connections until `closing` fires. The returned stream contains those that speak HTTP/2.
 pub fn accept(
@@ -234,7 +55,7 @@ pub fn accept(
 ) -> ReceiverStream<io::Result<Connection>> {
     // Passes the accepted connections to the server. The server takes them at once, so a capacity of one is enough.
     let (sender, receiver) = mpsc::channel(1);
-    connections.open.lock().arrivals = Some(sender.downgrade());
+    connections.note_arrivals(&sender);
 
     runtime::spawn(async move {
         let greet = |stream, peer, slot| {
@@ -356,66 +177,10 @@ fn guess_protocol(head: &[u8]) -> &'static str {
     }
 }
 
-/// Counts refused connections, and limits the number of log lines about them.
-struct RefusalLog {
-    clock: Clock,
-    logged: Mutex<Option<Instant>>,
-}
-
-impl RefusalLog {
-    fn note(&self, peer: impl Display, spoken: &'static str, why: &str) {
-        counter!(CONNECTIONS_REFUSED, "spoke" => spoken).increment(1);
-        let now = self.clock.now();
-        let mut logged = self.logged.lock();
-        if logged.is_none_or(|last| now - last >= LOG_INTERVAL) {
-            *logged = Some(now);
-            tracing::warn!(%peer, spoken, "refused a connection: {why}");
-        }
-    }
-}
-
-/// A connection that speaks HTTP/2.
-pub type Connection = AuthorityRewriter<Guarded<Coalescing<Watched<MaybeTls>>, ConnectionEntry>>;
-
-/// The entry of an open connection in [`GrpcConnections`]. Dropping it removes the connection from there.
-pub struct ConnectionEntry {
-    switch: Arc<ConnectionSwitch>,
-    recipient: Arc<Recipient>,
-    id: u64,
-    connections: GrpcConnections,
-}
-
-impl Drop for ConnectionEntry {
-    fn drop(&mut self) {
-        self.switch.dismissal.cancel();
-        self.connections.open.lock().switches.remove(&self.id);
-        gauge!(CONNECTIONS).decrement(1);
-    }
-}
-
-impl Guard for ConnectionEntry {
-    fn may_read(&self, context: &mut Context<'_>) -> io::Result<()> {
-        let is_aborted = self.switch.slot.poll_aborted(context).is_ready();
-        if is_aborted { Err(io::ErrorKind::ConnectionAborted.into()) } else { Ok(()) }
-    }
-}
-
-impl Connected for Connection {
-    /// Information about the client. All calls of the connection share it.
-    type ConnectInfo = Caller;
-
-    fn connect_info(&self) -> Caller {
-        let entry = self.stream().guard();
-        let mut caller = Caller::new(entry.switch.peer.clone());
-        caller.recipient = Some(entry.recipient.clone());
-        caller.dismissal.0 = Some(entry.switch.dismissal.clone());
-        caller
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use futures::StreamExt;
+    use trivet_base::runtime::Clock;
 
     use super::*;
 
@@ -494,7 +259,7 @@ mod tests {
         connections.abort();
         let error = reading.await.expect("no panic").expect_err("aborted");
         assert_eq!(error.kind(), io::ErrorKind::ConnectionAborted);
-        assert!(connections.open.lock().switches.is_empty());
+        assert!(connections.switches().is_empty());
 
         closing.cancel();
         assert!(incoming.next().await.is_none());
