@@ -126,7 +126,7 @@ impl Pacer {
         }
         drop(state);
 
-        ::metrics::counter!(super::metrics::BACKGROUND_PAUSES).increment(1);
+        ::metrics::counter!(crate::metrics::BACKGROUND_PAUSES).increment(1);
         PAUSED_AT.set(read(ClockId::ThreadCPUTime));
     }
 }
