@@ -25,6 +25,7 @@ OPERATIONS_MAX = 10_000_000  # of `trivet bench job`
 BESIDE_USER = "--keys-beside-user"
 UNCOUNTED = range(2**40, 2**40 + OPERATIONS_MAX)  # order numbers that no round reaches
 RESTARTS_MAX = 12  # a node compacts its data at seven to nine new files
+LAST_TO_COMPACT = 2  # this node waits for nine files, so it is the most likely one to still have fresh data
 
 
 def set_up(store: Store, shards: int) -> None:
@@ -144,15 +145,11 @@ class OrderService(Shop):
     def disk_bytes(self) -> tuple[float, float]:
         """No command compacts a node. But each restart writes the memtable to a file, and enough files start a compaction."""
         cluster = self.store.cluster
-        node = self.leaders()[0] % len(cluster.nodes) + 1
+        node = min(LAST_TO_COMPACT, len(cluster.nodes))
         fresh = self.bytes_after_restart(node)
-
-        # Compare with the last size, because the first restart may already have started a compaction.
-        last = fresh
         for _ in range(RESTARTS_MAX):
-            if (size := self.bytes_after_restart(node)) < last:
+            if (size := self.bytes_after_restart(node)) < fresh:
                 return fresh, size
-            last = size
         sys.exit(f"the files of node {node} have not shrunk after {RESTARTS_MAX} restarts: choose other --job-orders")
 
     def bytes_after_restart(self, node: int) -> float:
