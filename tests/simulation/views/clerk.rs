@@ -171,7 +171,13 @@ impl Clerk {
     /// none gets one until a view has answered a read with a guarantee.
     fn expires(&self, key: &Bytes, w: usize) -> bool {
         let is_built = || self.book.lock().looks.iter().any(|look| look.level != ReadLevel::Any);
-        w.is_multiple_of(EXPIRING_ONE_IN) && table_of(key) != PROFILES && is_built()
+        let may_expire = match table_of(key) {
+            PROFILES => false,
+            // No clerk reads the only view of the stock. If it is created under load, it may begin long after the others.
+            STOCK => self.plan.created_after.is_none(),
+            _ => true,
+        };
+        w.is_multiple_of(EXPIRING_ONE_IN) && may_expire && is_built()
     }
 
     /// Chooses the user whose data to read.
