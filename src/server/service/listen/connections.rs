@@ -45,9 +45,9 @@ pub struct GrpcConnections {
     open: Arc<Mutex<OpenConnections>>,
     pub(super) limit: Arc<ConnectionLimit>,
     pub(super) refusals: Arc<RefusalLog>,
-    /// Dismisses all connections, also those that arrive later.
+    /// Cancelling this token dismisses all connections, including those that arrive later.
     dismissal: CancellationToken,
-    /// The security of the node; `None` without TLS.
+    /// Accepts TLS handshakes, and decides which connections may stay open. `None` on a node without TLS.
     pub(super) keeper: Option<Arc<Gatekeeper>>,
 }
 
@@ -115,7 +115,7 @@ impl ConnectionSwitch {
 }
 
 impl GrpcConnections {
-    /// The connections of a node with this security. At most `connections_max` are open.
+    /// An empty list for a port with at most `connections_max` open connections.
     pub fn new(keeper: Option<Arc<Gatekeeper>>, connections_max: usize, clock: Clock) -> GrpcConnections {
         GrpcConnections {
             open: Arc::default(),
@@ -136,8 +136,10 @@ impl GrpcConnections {
         self.dismissal.cancel();
     }
 
-    /// Dismisses the open connections of clients, so that a load balancer can give them another node. Nodes mean this
-    /// very node, and a Rust client replaces its connection by itself, because its stream would outlast the dismissal.
+    /// Dismisses the open connections of clients, so that a load balancer can give them another node.
+    ///
+    /// Other nodes keep their connections, because they need this particular node. So do Rust clients: a dismissal would
+    /// not end their streams, and they reconnect by themselves.
     pub fn dismiss_clients(&self) {
         for switch in self.switches() {
             if !switch.has_endless_stream.load(Ordering::Relaxed) && !switch.is_of_node.load(Ordering::Relaxed) {
