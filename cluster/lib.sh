@@ -167,6 +167,7 @@ find_or_build_trivet() {
   step "building trivet (the first build takes 15 to 35 minutes on two cores)"
   (cd "$ROOT" && cargo build --release --locked --bin trivet --features "${CLUSTER_FEATURES:-}") || fail "the build failed"
   TRIVET_BIN=$CARGO_TARGET_DIR/release/trivet
+  "$ROOT/cluster/pgo/check" "$TRIVET_BIN" || true
 }
 
 # If the cluster under $DATA is secured, nodes and commands use its node certificate.

@@ -4,7 +4,7 @@
 #
 # With `--build-context binary=DIRECTORY`, the image gets DIRECTORY/trivet, and nothing is compiled.
 
-ARG BUILD_IMAGE=rust:1-bookworm
+ARG BUILD_IMAGE=rust:1.100-bookworm
 ARG BASE_IMAGE=debian:bookworm-slim
 
 FROM ${BUILD_IMAGE} AS build

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::fs;
+use std::process::{Command, Output};
 
 use crate::layers::CRATES;
 use crate::source::{cargo, code_of, report, root, rust_files};
@@ -38,6 +39,40 @@ fn the_binary_and_the_tests_of_each_crate_use_libraries_with_the_same_features()
         "These builds use libraries with other features than the whole workspace, so cargo compiles them twice:",
         &problems,
     );
+}
+
+/// Runs a script of `cluster/pgo`.
+fn pgo_script(name: &str, arguments: &[&str]) -> Output {
+    Command::new(root().join("cluster/pgo").join(name)).args(arguments).output().expect("the script starts")
+}
+
+#[test]
+fn only_fully_optimised_libraries_get_the_profile_and_direct_calls() {
+    let flags_of = |kind: &str, level: &str| {
+        let output = pgo_script("rustc", &["echo", "--crate-type", kind, "--emit=link", "-C", level]);
+        String::from_utf8(output.stdout).expect("flags are text")
+    };
+
+    let flags = flags_of("lib", "opt-level=3");
+    let profile = root().join("cluster/pgo/trivet.profdata");
+    assert!(profile.is_file() && flags.contains(&format!("profile-use={}", profile.display())), "{flags}");
+    assert!(flags.contains("relro-level=partial"), "{flags}");
+
+    // A binary must keep full RELRO.
+    assert_eq!(flags_of("bin", "opt-level=3"), "--crate-type bin --emit=link -C opt-level=3\n");
+    assert_eq!(flags_of("lib", "opt-level=2"), "--crate-type lib --emit=link -C opt-level=2\n");
+}
+
+#[test]
+fn a_binary_with_other_symbols_than_the_profile_gets_a_note() {
+    let check = |file: &str| pgo_script("check", &[&root().join(file).to_string_lossy()]);
+
+    let same = check("cluster/pgo/trivet.profdata");
+    assert!(same.status.success() && same.stderr.is_empty(), "{same:?}");
+
+    let other = check("Cargo.lock");
+    assert_eq!(other.status.code(), Some(1));
+    assert!(String::from_utf8_lossy(&other.stderr).contains("cluster/pgo/train"), "{other:?}");
 }
 
 #[test]
