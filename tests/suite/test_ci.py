@@ -10,16 +10,23 @@ from pathlib import Path
 MOCKS = {
     "bin/date": "cat clock",
     "bin/git": 'printf "%07x\\n" "$COMMIT"',
+    "bin/timeout": """
+        end=$(($(cat clock) + $3))
+        shift 3
+        "$@" || exit
+        [ "$(cat clock)" -le $end ] || { echo $end >clock; exit 124; }
+    """,
     "tests/run": """
         [ "$1" != --list ] || { printf 'check %s\\n' first lint shipped $(seq -f 's%g' "$SLICES"); exit; }
         [ $# = 0 ] && minutes=$FIRST_MINUTES || minutes=10
+        [ "$2" != build ] || minutes=$BUILD_MINUTES
         echo $(($(cat clock) + 60 * minutes)) >clock
         [ -n "$CI" ] && [ "${2:-first}" != "$FAILING" ]
     """,
 }
 
 
-def run_ci(commit=0, slices=5, first_minutes=10, failing="none"):
+def run_ci(commit=0, slices=5, first_minutes=10, build_minutes=0, failing="none"):
     with tempfile.TemporaryDirectory() as directory:
         root = Path(directory)
         shutil.copytree(Path(__file__).parents[2] / ".ci", root / ".ci")
@@ -34,6 +41,7 @@ def run_ci(commit=0, slices=5, first_minutes=10, failing="none"):
             "COMMIT": str(commit),
             "SLICES": str(slices),
             "FIRST_MINUTES": str(first_minutes),
+            "BUILD_MINUTES": str(build_minutes),
             "FAILING": failing,
         }
         return subprocess.run([root / ".ci/run"], env=variables, capture_output=True, text=True, check=False)
@@ -54,6 +62,16 @@ class Rotation(unittest.TestCase):
 
     def test_no_slice_begins_that_could_outlast_the_job(self):
         self.assertIn("passed: first lint shipped\nleft out: s1 s2 ", run_ci(first_minutes=55).stdout)
+
+    def test_a_build_that_would_outlast_the_job_is_left_out(self):
+        for first_minutes, took in ((50, 78), (70, 80)):
+            ran = run_ci(first_minutes=first_minutes, build_minutes=35)
+            self.assertEqual(ran.returncode, 0)
+            self.assertIn("passed: first lint\nleft out: shipped s1 s2 ", ran.stdout)
+            self.assertIn(f"took {took} min", ran.stdout)
+
+    def test_a_build_that_fails_is_not_left_out(self):
+        self.assertIn("==> shipped", run_ci(failing="build").stdout)
 
     def test_each_failed_part_fails_the_run(self):
         for part in ("first", "lint", "shipped", "s2"):
