@@ -201,6 +201,7 @@ pub fn error_of_status(status: &Status, write: bool) -> Error {
             leader: info.metadata.get(LEADER).and_then(|id| id.parse().ok()).map(NodeId),
             retry_after,
             subject: status.metadata().get_bin(SUBJECT_TRAILER).and_then(|value| value.to_bytes().ok()).map(Box::new),
+            retry_reason: None,
         },
         None if write => Error {
             reason: Reason::ResultUndetermined,
@@ -212,6 +213,7 @@ pub fn error_of_status(status: &Status, write: bool) -> Error {
             leader: None,
             retry_after,
             subject: None,
+            retry_reason: None,
         },
         None => Error {
             reason: reason_of_code(bare_code(status), false),
@@ -219,6 +221,7 @@ pub fn error_of_status(status: &Status, write: bool) -> Error {
             leader: None,
             retry_after,
             subject: None,
+            retry_reason: None,
         },
     }
 }
@@ -253,6 +256,7 @@ pub fn error_of_failure(failure: v1::Failure, write: bool) -> Error {
         leader: failure.leader.map(NodeId),
         retry_after: failure.retry_after_ms.map(Duration::from_millis),
         subject: failure.subject.map(Box::new),
+        retry_reason: None,
     }
 }
 

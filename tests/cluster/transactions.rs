@@ -206,6 +206,28 @@ async fn a_job_is_put_once_although_the_floor_has_moved(client: &Client, other: 
     assert_eq!(read(client, other, "mails").await, 2);
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn the_first_job_creates_its_queue_although_an_attempt_has_timed_out() {
+    let cluster = Cluster::relaxed(1).await;
+    cluster.create_hash_table("a", 1).await;
+    let client = connect(&cluster).await.within(HEALTHY_WITHIN);
+    assert_eq!(read(&client, "a", "mails").await, 0);
+    let mails = client.queue("mails").expect("a name");
+    let jobs = [(mails.clone(), NewJob::new("welcome", "body"))];
+
+    cluster.pause(1);
+    let commit = client.commit_with_jobs(Transaction::default().then("a", "mails", add(1)), &jobs);
+    let outage = async {
+        client.table("a").within(Duration::from_secs(3)).get("mails").await.expect_err("the node is paused");
+        cluster.resume(1);
+    };
+    let (committed, ()) = tokio::join!(commit, outage);
+
+    assert!(committed.expect("an outcome").body.applied);
+    assert_eq!(read(&client, "a", "mails").await, 1);
+    assert_eq!(mails.get("welcome").await.expect("the job").body, "body");
+}
+
 async fn an_error_of_a_closure_never_follows_from_an_inconsistent_view(client: &Client) {
     let runs = &AtomicU64::new(0);
     let result = client.transact(|tx| async move {

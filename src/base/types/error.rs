@@ -195,12 +195,15 @@ pub struct Error {
     /// of the request.
     #[doc(hidden)]
     pub subject: Option<Box<Bytes>>,
+    /// Why the retry has failed, if [`Error::of_repeat`] made this error in this process.
+    #[doc(hidden)]
+    pub retry_reason: Option<Reason>,
 }
 
 impl Error {
     /// An error with this reason and message.
     pub fn new(reason: Reason, message: impl Into<String>) -> Error {
-        Error { reason, message: message.into(), leader: None, retry_after: None, subject: None }
+        Error { reason, message: message.into(), leader: None, retry_after: None, subject: None, retry_reason: None }
     }
 
     /// The class of this error.
@@ -239,7 +242,7 @@ impl Error {
             return self;
         }
         let message = format!("an earlier attempt may have taken effect, and the retry failed: {self}");
-        Error { reason: Reason::ResultUndetermined, message, ..self }
+        Error { reason: Reason::ResultUndetermined, message, retry_reason: Some(self.reason), ..self }
     }
 
     /// Shorthand for `InvalidRequest`.

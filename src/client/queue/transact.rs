@@ -20,7 +20,7 @@ use std::sync::atomic::AtomicU64;
 use futures::FutureExt;
 use trivet_base::runtime::Instant;
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::types::{Answer, Error, Outcome, Reason, RequestId, Result, Transaction, Write};
+use trivet_base::types::{Answer, Attempts, Error, Outcome, Reason, RequestId, Result, Transaction, Write};
 
 use super::handle::Queue;
 use super::head::Floor;
@@ -83,13 +83,16 @@ impl Client {
         let mut client = self.clone();
         client.origin.last_node = Some(Arc::new(AtomicU64::new(NO_NODE)));
         // Boxed, so that the future of a transaction without jobs stays small.
-        Box::pin(client.attempt_until_settled(transaction, jobs, deadline)).await
+        let mut attempts = Attempts::default();
+        let result = Box::pin(client.attempt_until_settled(transaction, jobs, &mut attempts, deadline)).await;
+        result.map_err(|error| attempts.last_word(error))
     }
 
     async fn attempt_until_settled(
         &self,
         transaction: Transaction,
         jobs: &[(Queue, NewJob)],
+        attempts: &mut Attempts,
         deadline: Instant,
     ) -> Result<Answer<Outcome>> {
         let mut id = transaction.request.unwrap_or_else(|| self.core.request_id());
@@ -98,7 +101,16 @@ impl Client {
         // An outcome reveals only one floor.
         for round in 0..puts.lanes.len() + CONFLICTS_MAX {
             let mut result = self.attempt_with_jobs(&transaction, &puts, id, round == 0, deadline).await;
-            let reason = result.as_ref().err().map(|error| error.reason);
+            let reason = match &result {
+                Ok(_) => None,
+                // After a timeout, the call continues like a repeat of it, and so takes effect at most once.
+                Err(error @ Error { retry_reason: Some(reason), .. }) => {
+                    attempts.note(error);
+                    Some(*reason)
+                }
+                Err(error) => Some(error.reason),
+            };
+
             // A node reports all other faults of a transaction first, unless the missing table has the first key.
             let is_missing = reason == Some(Reason::UnknownTable);
 
