@@ -41,6 +41,7 @@ class Period:
     p99_ms: float
     errors: dict[str, int]
     cpu_us: float  # of all nodes
+    client_us: float  # each job is the same work for the client, so this shows the speed of the machine
     machine_us: float
     resident_mib: float  # this and the next are those of the highest node
     peak_mib: float
@@ -48,6 +49,10 @@ class Period:
 
 def cost(periods: Sequence[Period]) -> float:
     return sum(one.cpu_us for one in periods) / sum(one.jobs for one in periods)
+
+
+def client_cost(periods: Sequence[Period]) -> float:
+    return sum(one.client_us for one in periods) / sum(one.jobs for one in periods)
 
 
 def rate(periods: Sequence[Period]) -> float:
@@ -107,19 +112,23 @@ def run_jobs(service: OrderService, jobs_per_second: int, minutes: float) -> Ite
 
     elapsed = 0.0
     reported: collections.Counter[str] = collections.Counter()
-    before = counters.from_kernel(store)
+
+    def read_counters() -> dict[str, float]:
+        return counters.from_kernel(store) | {"client_us": counters.cpu_seconds([client.pid]) * 1e6}
+
+    before = read_counters()
     for report in map(json.loads, client.stdout):
         if not (period := report.get("period")):
             stores.helpers.count_failures(collections.Counter(report["errors"]) - reported)
             service.accept("job", numbers, report)
             continue
 
-        now = counters.from_kernel(store)
+        now = read_counters()
         stores.helpers.count_failures(period["errors"])
         reported.update(period["errors"])
         yield Period((elapsed + period["seconds"] / 2) / 60, period["seconds"], period["ops"],
                      period["latency"]["p50_us"] / 1e3, period["latency"]["p99_us"] / 1e3, period["errors"],
-                     now["cpu_us"] - before["cpu_us"], now["machine_us"] - before["machine_us"],
+                     now["cpu_us"] - before["cpu_us"], now["client_us"] - before["client_us"], now["machine_us"] - before["machine_us"],
                      max(map(store.cluster.resident, store.cluster.nodes)) / 2**20, memory.highest_peak(store))
         elapsed += period["seconds"]
         before = now
@@ -135,10 +144,11 @@ def table_of(periods: Sequence[Period], minutes: float) -> str:
         part = list(members)
         tails = [one.p99_ms for one in part]
         busy = sum(one.machine_us for one in part) / 1e6 / sum(one.seconds for one in part) / (os.cpu_count() or 1)
-        figures = (rate(part), cost(part), statistics.median(one.p50_ms for one in part), statistics.median(tails),
+        figures = (rate(part), cost(part), client_cost(part), statistics.median(one.p50_ms for one in part), statistics.median(tails),
                    max(tails), max(one.resident_mib for one in part))
         rows.append([f"{at * step:.3g} to {(at + 1) * step:.3g}", *map(number, figures), f"{100 * busy:.0f} %"])
-    return markdown(("minutes", "jobs/s", "processor µs", "p50 ms", "p99 ms", "worst p99 ms", "memory, MiB", "machine busy"), rows)
+    return markdown(("minutes", "jobs/s", "processor µs", "client's µs", "p50 ms", "p99 ms", "worst p99 ms", "memory, MiB",
+                     "machine busy"), rows)
 
 
 def chart_of(periods: Sequence[Period]) -> list[charts.Panel]:

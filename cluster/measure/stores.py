@@ -49,14 +49,15 @@ class Store:
 
     def import_lines(self, table: str, key: str, lines: Iterable[str]) -> float:
         """Imports JSON lines, and returns the seconds of `trivet import`."""
-        return self.run_import(["import", table, "--key", key], "rows", lines)
+        return self.run_import(["import", table, "--key", key], ["rows"], lines)
 
     def import_orders(self, lines: Iterable[str]) -> float:
         """Imports new orders, and returns the seconds of `trivet order import`."""
-        return self.run_import(["order", "import"], "imported", lines)
+        # A call that is repeated after a timeout finds its own orders.
+        return self.run_import(["order", "import"], ["imported", "present"], lines)
 
-    def run_import(self, command: list[str], counted: str, lines: Iterable[str]) -> float:
-        """`counted` is the field of the command's report that must equal the number of lines."""
+    def run_import(self, command: list[str], counted: Sequence[str], lines: Iterable[str]) -> float:
+        """`counted` are the fields of the command's report that must add up to the number of lines."""
         with tempfile.NamedTemporaryFile("w", prefix="trivet-rows-", suffix=".jsonl") as file:
             written = 0
             for line in lines:
@@ -65,9 +66,10 @@ class Store:
             file.flush()
 
             began = time.monotonic()
-            rows = self.cluster.trivet(*command, file.name, *DEADLINE)[counted]
+            report = self.cluster.trivet(*command, file.name, *DEADLINE)
             seconds = time.monotonic() - began
 
+        rows = sum(report[field] for field in counted)
         if rows != written:
             sys.exit(f"the import wrote {rows} of {written} rows")
         return seconds

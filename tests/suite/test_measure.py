@@ -100,7 +100,7 @@ class Figures(unittest.TestCase):
 
     def test_minutes_25_to_30_are_compared_with_1_to_5(self):
         costs = [900, *[100] * 4, *[900] * 20, *[150] * 5]
-        periods = [steady.Period(at + 0.5, 60, 1, 0, 0, {}, cost, 0, 0, 0) for at, cost in enumerate(costs)]
+        periods = [steady.Period(at + 0.5, 60, 1, 0, 0, {}, cost, 0, 0, 0, 0) for at, cost in enumerate(costs)]
         self.assertEqual(steady.late_cost_ratio(periods, 30), 1.5)
         self.assertIsNone(steady.late_cost_ratio(periods[:25], 30))
 
