@@ -3,7 +3,7 @@
 use futures::future::join_all;
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
-use trivet_base::types::{FieldChange, FieldEdit, ReadLevel, Reason, ScanBounds};
+use trivet_base::types::{Action, FieldChange, FieldEdit, ReadLevel, Reason, ScanBounds, Test, Transaction};
 use trivet_client::Client;
 use trivet_client::orders::{
     Amount, ListParams, Move, NewOrder, Orders, SetUp, Status, Submission, TransitionParams, new_request_id,
@@ -149,6 +149,34 @@ async fn a_busy_view_gets_in_step_again_after_a_patch_a_bad_document_and_a_kille
     stop.cancel();
     for writer in writers {
         writer.await.expect("each read has had all earlier writes");
+    }
+    assert_eq!(client.admin().verify_view("v", None, false).await.expect("compared").differing(), 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice owners"]
+async fn the_coordinator_of_two_phases_writes_the_rows_of_its_views_only_if_it_commits() {
+    let (cluster, client) = cluster_with_view().await;
+    cluster.trivet(&["table", "create", "keys", "--hash", "--replication", "1"]).ok();
+    let create = async |order: u32, key: u32| {
+        let put = |value: &'static str| Action::Put { value: value.into(), ttl_ms: None };
+        let transaction = Transaction::default()
+            .then("t", format!("{{ana}}{order}"), put(r#"{"user":"ana","n":2}"#))
+            .when("keys", key.to_string(), Test::Absent)
+            .then("keys", key.to_string(), put("taken"));
+        client.commit(transaction).await.expect("an outcome").body.applied
+    };
+
+    let writing = async {
+        for rows in 1.. {
+            assert!(create(2 * rows, rows).await);
+            assert!(!create(2 * rows + 1, rows).await);
+            assert_eq!(totals(&client, "ana").await, json!([rows, 2 * rows]));
+        }
+    };
+    tokio::select! {
+        () = writing => unreachable!("the writes have no end"),
+        () = await_in_step(&cluster, &[1, 2, 3]) => {}
     }
     assert_eq!(client.admin().verify_view("v", None, false).await.expect("compared").differing(), 0);
 }

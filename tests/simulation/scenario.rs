@@ -61,6 +61,8 @@ pub enum Scenario {
     CalmOwners,
     /// Like `Owners`, with a carrier and few foreign rows, so that most writes carry their effects on the views.
     AttachedEffects,
+    /// Like `AttachedEffects`, but each write is a transaction with two phases, whose decision carries the effects.
+    AttachedDecisions,
     /// Money moves under the drawn faults, and the shards share one carrier.
     MoneyInOneGroup,
     /// Money moves under the drawn faults and with splits, merges and moves. Each shard has its own group.
@@ -86,6 +88,7 @@ impl Scenario {
             Scenario::Owners => "owners",
             Scenario::CalmOwners => "calm-owners",
             Scenario::AttachedEffects => "attached-effects",
+            Scenario::AttachedDecisions => "attached-decisions",
             Scenario::MoneyInOneGroup => "money-in-one-group",
             Scenario::MoneyInThreeGroups => "money-in-three-groups",
         }
@@ -108,6 +111,7 @@ impl Scenario {
             Scenario::Owners,
             Scenario::CalmOwners,
             Scenario::AttachedEffects,
+            Scenario::AttachedDecisions,
             Scenario::MoneyInOneGroup,
             Scenario::MoneyInThreeGroups,
         ]);
@@ -197,6 +201,11 @@ impl Scenario {
                 plan.faults.retain(|&fault| fault != Fault::Void);
                 plan.faults.extend([Fault::Regroup, Fault::Split, Fault::Merge].repeat(plan.faults.len() / 6));
                 plan.every_ms(1_000, 3_000).lasting_ms(50, 1_500)
+            }
+            Scenario::AttachedDecisions => {
+                let plan = Scenario::AttachedEffects.force(drawn, random);
+                let owners = plan.owners.clone().map(|owners| OwnerPlan { has_payments_apart: true, ..owners });
+                Plan { nodes: 5, owners, ..plan }
             }
             Scenario::MoneyInOneGroup => Plan { gather_after: Some(ms(20)), ..plan.money(drawn) },
             Scenario::MoneyInThreeGroups => {

@@ -275,7 +275,9 @@ impl Transactions {
         let newest = ballot.verdict.as_ref().map_or(Timestamp::ZERO, |outcome| outcome.timestamp);
         check_clocks(newest.max(shard.state().last_timestamp), oldest, clock.stamp())?;
 
+        // The coordinator writes its keys without locks, so its local views can take their rows in the same entry.
         let write = Write { request: whole.write.request, ..own.write.clone() };
+        let attached = attach_effects(&[shard], &write, deadline).await;
         let decide = Decide {
             attempt: attempt.clone(),
             since,
@@ -287,7 +289,8 @@ impl Transactions {
         };
 
         // This entry of the coordinator's log commits or aborts the transaction.
-        shard.transact(command(write, TransactionStep::Decide(decide)), deadline).await.map(Decided::of)
+        let deciding = Command { attached, ..command(write, TransactionStep::Decide(decide)) };
+        shard.transact(deciding, deadline).await.map(Decided::of)
     }
 
     /// The error of an attempt in which a shard has not voted. The attempt cannot commit, so its result is certain.

@@ -304,7 +304,7 @@ impl Ledger {
             (Some(TransactionStep::Joint { others, now }), Some(neighbours)) => {
                 self.apply_joint(command, (others, *now), proposal, neighbours, work)
             }
-            (Some(step), _) => self.apply_step(command, step, stamped, work),
+            (Some(step), neighbours) => self.apply_step(command, step, stamped, neighbours, work),
             (None, neighbours) => self.apply_write(command, proposal, neighbours, work),
         }
     }

@@ -6,7 +6,9 @@ use bytes::Bytes;
 use proptest::prelude::*;
 use trivet_base::keyspace::{KeyRange, Layout};
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::types::{Action, Condition, Edition, Operation, Position, ShardId, TableId, Test, Timestamp, Write};
+use trivet_base::types::{
+    Action, Condition, Edition, Observed, Operation, Outcome, Position, ShardId, TableId, Test, Timestamp, Write,
+};
 use trivet_projection::{Definition, Effect, Projector};
 use trivet_storage::mvcc::ScanLimits;
 use trivet_storage::prefetch::BatchReader;
@@ -17,7 +19,7 @@ use crate::carrier::tests::{JOINED, NOW_MS, Node, layout};
 use crate::changes::marks::MarkCommand;
 use crate::proposing::command::Command;
 use crate::proposing::proposal::{Piece, Proposal};
-use crate::transactions::TransactionStep;
+use crate::transactions::{Attempt, Ballot, Decide, Places, TransactionStep};
 use crate::views::{ViewCommand, ViewUpdate};
 
 const SOURCE: u32 = 1;
@@ -36,7 +38,23 @@ struct Change {
     has_effects: bool,
     /// Whether the write needs its key to be absent.
     is_create: bool,
-    is_joint: bool,
+    path: Path,
+}
+
+/// The kind of command that carries a write.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Path {
+    Plain,
+    Joint,
+    /// The decision of two phases. The other shard has locked its keys this far ahead of the source, or has declined.
+    Decision {
+        locked_after_ms: Option<u64>,
+    },
+}
+
+fn path() -> impl Strategy<Value = Path> {
+    let decision = prop::option::weighted(0.8, 0..3_u64).prop_map(|locked_after_ms| Path::Decision { locked_after_ms });
+    prop_oneof![Just(Path::Plain), Just(Path::Joint), decision]
 }
 
 #[derive(Clone, Debug)]
@@ -54,14 +72,13 @@ enum Step {
 
 fn step() -> impl Strategy<Value = Step> {
     use proptest::bool::weighted;
-    let change =
-        (0..5_u8, prop::option::weighted(0.8, (0..2_u8, 0..9_u8)), weighted(0.9), weighted(0.2), any::<bool>());
-    let change = change.prop_map(|(key, order, has_effects, is_create, is_joint)| Change {
+    let change = (0..5_u8, prop::option::weighted(0.8, (0..2_u8, 0..9_u8)), weighted(0.9), weighted(0.2), path());
+    let change = change.prop_map(|(key, order, has_effects, is_create, path)| Change {
         key,
         order,
         has_effects,
         is_create,
-        is_joint,
+        path,
     });
     prop_oneof![
         6 => prop::collection::vec(change, 1..3).prop_map(Step::Entry),
@@ -134,9 +151,34 @@ impl Shop {
         let replaced = [(0, replaced.unwrap_or_default())].into();
         let attached = AttachedEffects::of(&[SourceEffects { source: ShardId(SOURCE.into()), replaced, views }]);
 
-        let joint = TransactionStep::Joint { others: Vec::new(), now: Timestamp::from_millis(NOW_MS) };
-        let step = change.is_joint.then(|| Box::new(joint));
+        let step = self.transaction_step(change.path, &write.operations[0].key).map(Box::new);
         Command { write, step, attached: attached.filter(|_| change.has_effects), ..Command::default() }
+    }
+
+    fn transaction_step(&self, path: Path, anchor: &Bytes) -> Option<TransactionStep> {
+        let now = Timestamp::from_millis(NOW_MS);
+        let locked_after_ms = match path {
+            Path::Plain => return None,
+            Path::Joint => return Some(TransactionStep::Joint { others: Vec::new(), now }),
+            Path::Decision { locked_after_ms } => locked_after_ms,
+        };
+
+        let last_ms = self.state(SOURCE).last_timestamp.millis();
+        let vote = Outcome {
+            applied: locked_after_ms.is_some(),
+            timestamp: Timestamp::from_millis(last_ms + locked_after_ms.unwrap_or(0)),
+            observed: locked_after_ms.is_none().then_some(Observed { condition: 0, current: None }),
+            ..Outcome::default()
+        };
+        Some(TransactionStep::Decide(Decide {
+            attempt: Attempt { anchor: anchor.clone(), begun: now, nonce: self.history.len() as u64 },
+            since: now,
+            fingerprint: 0,
+            places: Places::default(),
+            ballot: Ballot { verdict: Ok(vote), valid_until_ms: None },
+            locked: Vec::new(),
+            forget: Vec::new(),
+        }))
     }
 
     /// Sends the view all changes after a position, and returns whether it has taken them.
@@ -158,9 +200,11 @@ impl Shop {
                 let outcomes = self.apply(SOURCE, changes.iter().map(|change| self.command(change)).collect());
                 for (change, (applied, version)) in changes.iter().zip(outcomes) {
                     let mut orders = self.orders_at(Timestamp::MAX).clone();
-                    assert_eq!(applied, !(change.is_create && orders.contains_key(&change.key)), "{change:?}");
+                    let is_declined = change.path == Path::Decision { locked_after_ms: None };
+                    let is_taken = change.is_create && orders.contains_key(&change.key);
+                    assert_eq!(applied, !is_declined && !is_taken, "{change:?}");
                     match change.order {
-                        _ if !applied => {}
+                        _ if !applied => continue,
                         Some(order) => drop(orders.insert(change.key, (order, version))),
                         None => drop(orders.remove(&change.key)),
                     }
@@ -233,8 +277,14 @@ fn a_former_worker_cannot_deliver_attached_effects_again() {
 #[test]
 fn a_view_stays_in_step_until_a_write_lacks_its_effects_and_again_after_the_next_mark() {
     let mut shop = Shop::new();
-    let put =
-        |key, has_effects| Change { key, order: Some((0, key)), has_effects, is_create: true, is_joint: key == 1 };
+    let paths = [Path::Decision { locked_after_ms: Some(1) }, Path::Joint, Path::Plain];
+    let put = |key: u8, has_effects| Change {
+        key,
+        order: Some((0, key)),
+        has_effects,
+        is_create: true,
+        path: paths[usize::from(key) % paths.len()],
+    };
     let is_in_step = |shop: &mut Shop, step: Step| {
         shop.run(&step);
         shop.check();

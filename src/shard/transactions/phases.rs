@@ -3,10 +3,12 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use smallvec::SmallVec;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Error, Observed, Outcome, Reason, Timestamp, Versioned};
 use trivet_storage as storage;
 
+use super::joint::Neighbours;
 use super::pending::{Decision, Effect, Lock};
 use super::steps::{Attempt, Decide, Decided, TransactionStep, Vote};
 use crate::applying::ledger::{ApplyBatch, Ledger};
@@ -20,6 +22,7 @@ impl Ledger {
         command: &Command,
         step: &TransactionStep,
         stamped: Timestamp,
+        neighbours: Option<&mut Neighbours<'_>>,
         work: &mut ApplyBatch<'_>,
     ) -> storage::Result<Verdict> {
         let is_owned = match step {
@@ -37,7 +40,7 @@ impl Ledger {
 
         match step {
             TransactionStep::Prepare { attempt, since } => self.prepare(command, (attempt, *since), stamped, work),
-            TransactionStep::Decide(decide) => self.decide(command, decide, stamped, work),
+            TransactionStep::Decide(decide) => self.decide(command, decide, stamped, neighbours, work),
             TransactionStep::Finish { attempt, version, keys } => self.finish(attempt, *version, keys, work).map(Ok),
             TransactionStep::Resolve(attempt) => Ok(Ok(self.resolve(attempt))),
             TransactionStep::Forget(attempts) => {
@@ -102,6 +105,7 @@ impl Ledger {
         command: &Command,
         decide: &Decide,
         stamped: Timestamp,
+        neighbours: Option<&mut Neighbours<'_>>,
         work: &mut ApplyBatch<'_>,
     ) -> storage::Result<Verdict> {
         let Decide { attempt, fingerprint, ballot, .. } = decide;
@@ -144,6 +148,12 @@ impl Ledger {
         if verdict.as_ref().is_ok_and(|outcome| outcome.applied) {
             if let Err(refusal) = self.check_permits(&evaluated.versions, &mut work.scratch)? {
                 return Ok(Err(refusal));
+            }
+
+            if let Some(neighbours) = neighbours {
+                let mut attached = SmallVec::new();
+                self.check_attached(command, &evaluated.versions, &mut work.scratch, &mut attached)?;
+                self.apply_attached((&command.write, &attached), version, neighbours, work)?;
             }
 
             // This is the commit. The record lets the other shards finish, even if the driver fails now.

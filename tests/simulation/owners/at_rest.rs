@@ -92,7 +92,8 @@ impl OwnerActor {
 
         let directory = node.directory();
         let views = self.journal.lock().views.clone();
-        let members = views.iter().map(|view| view.name()).chain([ORDERS, PAYMENTS]);
+        let payments = (!self.plan.has_payments_apart).then_some(PAYMENTS);
+        let members = views.iter().map(|view| view.name()).chain([ORDERS]).chain(payments);
         let shards: Vec<_> =
             members.filter_map(|name| directory.table_by_name(name)).flat_map(|it| it.shards.iter()).collect();
         for one in &shards {

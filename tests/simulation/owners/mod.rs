@@ -49,6 +49,8 @@ pub struct OwnerPlan {
     pub foreign_per_mille: u64,
     /// Whether bad documents stop the workers of single shards for seconds.
     pub has_stalls: bool,
+    /// Whether the payments lie on all nodes, outside the family. Each write then includes one, and so has two phases.
+    pub has_payments_apart: bool,
     /// Maximum pause between two writes of a writer.
     pub think: Duration,
 }
@@ -67,6 +69,7 @@ impl OwnerPlan {
             writes: WriteKind::ALL.to_vec(),
             foreign_per_mille: *random.pick(&[60, 200, 600]),
             has_stalls: random.per_mille(300),
+            has_payments_apart: false,
             think: Duration::from_millis(*random.pick(&[200, 500])),
         }
     }
@@ -81,6 +84,7 @@ impl OwnerPlan {
             writes: vec![WriteKind::Put, WriteKind::Put, WriteKind::Delete],
             foreign_per_mille: 400,
             has_stalls: false,
+            has_payments_apart: false,
             think: Duration::from_millis(400),
         }
     }
@@ -155,4 +159,14 @@ fn a_view_whose_rows_are_written_with_their_source_is_exact_and_fresh() {
     assert!(batch.failures.is_empty(), "{}", batch.report());
     println!("{}", batch.report());
     batch.floors(&[("attached effects under faults", 5_000), ("local reads under faults", 5_000)]);
+}
+
+/// `TRIVET_SEEDS` selects other seeds.
+#[test]
+#[ignore = "slice simulation"]
+fn a_view_whose_rows_are_written_with_the_decisions_of_transactions_is_exact_and_fresh() {
+    let batch = Batch::of(driver::range("TRIVET_SEEDS").unwrap_or(0..20)).scenario(Scenario::AttachedDecisions).run();
+    assert!(batch.failures.is_empty(), "{}", batch.report());
+    println!("{}", batch.report());
+    batch.floors(&[("attached effects under faults", 1_000), ("transactions with two phases decided", 1_000)]);
 }

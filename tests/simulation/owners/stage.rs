@@ -57,10 +57,14 @@ impl OwnerActor {
             sleep(RETRY_PAUSE).await;
         }
 
-        for table in [ORDERS, PAYMENTS] {
-            insist(Reason::TableExists, || admin.create_table(NewTable::hash(table, self.plan.shards))).await?;
+        let all_nodes = self.plan.has_payments_apart.then_some(self.connections.len() as u32);
+        for (table, replication) in [(ORDERS, None), (PAYMENTS, all_nodes)] {
+            let new = NewTable { replication, ..NewTable::hash(table, self.plan.shards) };
+            insist(Reason::TableExists, || admin.create_table(new.clone())).await?;
         }
-        self.view_admin().insist(async || admin.set_family(PAYMENTS, Some(ORDERS)).await).await;
+        if !self.plan.has_payments_apart {
+            self.view_admin().insist(async || admin.set_family(PAYMENTS, Some(ORDERS)).await).await;
+        }
 
         // These orders have no notices, as in a table that is older than its owner.
         self.fill_orders().await;

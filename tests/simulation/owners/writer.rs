@@ -211,7 +211,7 @@ impl OwnerActor {
 
     async fn send(&mut self, kind: WriteKind, actions: &BTreeMap<String, Action>) -> Result<Answer<Outcome>> {
         let operations = actions.clone().into_iter().map(|(key, action)| Operation { key: key.into(), action });
-        if kind != WriteKind::Transaction && !self.plan.trims_history() {
+        if kind != WriteKind::Transaction && !self.plan.trims_history() && !self.plan.has_payments_apart {
             return self
                 .client
                 .table(ORDERS)
@@ -222,7 +222,8 @@ impl OwnerActor {
         let payment = Operation { key: self.random.pick(&PEOPLE).tag.into(), action: Action::Increment { delta: 1 } };
         let mut operations: Vec<_> = operations.map(|operation| (ORDERS.to_owned(), operation)).collect();
         // The first key chooses the coordinator, which takes no locks.
-        let place = if self.random.per_mille(700) { 0 } else { operations.len() };
+        let is_payment_first = self.random.per_mille(if self.plan.has_payments_apart { 20 } else { 700 });
+        let place = if is_payment_first { 0 } else { operations.len() };
         operations.insert(place, (PAYMENTS.to_owned(), payment));
         self.client.commit(Transaction { operations, ..Transaction::default() }).await
     }
