@@ -9,7 +9,7 @@ use trivet_client::orders::{
     Amount, ListParams, Move, NewOrder, Orders, SetUp, Status, Submission, TransitionParams, new_request_id,
 };
 
-use crate::harness::{Cluster, eventually};
+use crate::harness::{Cluster, eventually, metric_in};
 use crate::load::connect;
 
 const ATTACHED: &str = "trivet_shard_attached_view_updates_total";
@@ -40,35 +40,50 @@ async fn a_job_takes_two_log_entries_and_two_syncs_and_its_list_waits_for_none()
     orders.set_up(&SetUp::default()).await.expect("set up");
     cluster.gathered("orders").await;
 
-    let entries = "trivet_raft_entries_appended_total";
-    let syncs = "trivet_storage_sync_seconds_count";
-    let names = [entries, syncs, "trivet_allocations_total", SCANNED, ATTACHED, WORKER_UPDATES];
-    let counts = || join_all(names.map(|name| cluster.metric(1, name)));
-    let round = std::cell::Cell::new(0);
+    let numbers = std::cell::Cell::new(0);
+    let next_job = || job(&orders, "ana", format!("cart-{}", numbers.replace(numbers.get() + 1)));
+    let counts = async |names: [&str; 3]| {
+        let text = cluster.metrics(1).await;
+        names.map(|name| metric_in(&text, name))
+    };
 
-    // The views first become local. The background work of the node only adds to the counts, so one round suffices.
-    eventually("a round of jobs has these costs", || async {
-        let user = format!("user-{}", round.replace(round.get() + 1));
-        let before = counts().await;
-        let idle = counts().await;
-        for number in 0..JOBS {
-            job(&orders, &user, format!("{user}-{number}")).await;
+    // The views first become local. Without a cached page, each list would visit the versions of up to 20 orders.
+    eventually("a round of jobs needs no worker and no scan", || async {
+        let names = [SCANNED, ATTACHED, WORKER_UPDATES];
+        let before = counts(names).await;
+        for _ in 0..JOBS {
+            next_job().await;
         }
-        let after = counts().await;
+        let after = counts(names).await;
 
-        // Reading the metrics allocates too.
-        let of_job = |at: usize| (after[at] - idle[at] - (idle[at] - before[at])) / f64::from(JOBS);
-        let [entries, syncs, allocations, scanned, attached, by_workers] = [0, 1, 2, 3, 4, 5].map(of_job);
-        println!("a job: {entries} entries, {syncs} syncs, {allocations} allocations, {scanned} scanned versions");
-
-        // Without a cached page, each list would visit the versions of up to 20 orders.
-        let has_two_entries = (2.0..2.25).contains(&entries) && (2.0..2.25).contains(&syncs);
-        if has_two_entries && allocations < 750.0 && scanned < 2.0 && (attached, by_workers) == (4.0, 0.0) {
-            return Ok(());
+        let [scanned, attached, by_workers] = [0, 1, 2].map(|at| (after[at] - before[at]) / f64::from(JOBS));
+        if scanned < 2.0 && (attached, by_workers) == (4.0, 0.0) {
+            Ok(())
+        } else {
+            Err([scanned, attached, by_workers])
         }
-        Err([entries, syncs, allocations, scanned, attached, by_workers])
     })
     .await;
+
+    // Background work adds to these counts, the more the slower the machine is. So the lowest ones are those of a job.
+    let names = ["trivet_raft_entries_appended_total", "trivet_storage_sync_seconds_count", "trivet_allocations_total"];
+    let mut of_reading = f64::INFINITY;
+    let mut of_job = [f64::INFINITY; 3];
+    let mut last = counts(names).await;
+    for _ in 0..JOBS {
+        let before = counts(names).await;
+        next_job().await;
+        let after = counts(names).await;
+
+        of_reading = of_reading.min(before[2] - last[2]);
+        of_job = [0, 1, 2].map(|at| of_job[at].min(after[at] - before[at]));
+        last = after;
+    }
+
+    // Reading the metrics allocates too.
+    let [entries, syncs, allocations] = [of_job[0], of_job[1], of_job[2] - of_reading];
+    println!("a job: {entries} entries, {syncs} syncs, {allocations} allocations");
+    assert!((entries, syncs) == (2.0, 2.0) && allocations < 750.0, "{entries}, {syncs}, {allocations}");
 }
 
 /// Three nodes with the table `t`, whose documents the local view `v` adds up by user.

@@ -305,9 +305,7 @@ impl Cluster {
 
     /// Sum of a metric of one node over all labels; 0 if the node does not show it.
     pub async fn metric(&self, id: u64, name: &str) -> f64 {
-        let text = self.metrics(id).await;
-        let of_name = |line: &&str| line.strip_prefix(name).is_some_and(|rest| rest.starts_with([' ', '{']));
-        text.lines().filter(of_name).filter_map(|line| line.rsplit(' ').next()?.parse::<f64>().ok()).sum()
+        metric_in(&self.metrics(id).await, name)
     }
 
     /// Id of any running node.
@@ -502,6 +500,12 @@ pub fn wait(child: std::process::Child, within: Duration) -> Finished {
             }
         }
     })
+}
+
+/// Sum of a metric over all labels, in the text of [`Cluster::metrics`].
+pub fn metric_in(text: &str, name: &str) -> f64 {
+    let of_name = |line: &&str| line.strip_prefix(name).is_some_and(|rest| rest.starts_with([' ', '{']));
+    text.lines().filter(of_name).filter_map(|line| line.rsplit(' ').next()?.parse::<f64>().ok()).sum()
 }
 
 /// Retries until an attempt succeeds. Panics with the last error after [`HEALTHY_WITHIN`].
