@@ -17,7 +17,9 @@ from .stores import DEADLINE, Store
 from .tables import progress
 
 KEYS_TABLE, UNRELATED_NAME = "order_keys", "unplaced_keys"
-JOB_TABLES = (SHIPPED_TABLE, KEYS_TABLE, *SHIPPED_VIEWS)
+# The service refuses calls without its archive.
+ARCHIVE = ("orders_archive", "orders_archive_by_user", "orders_archive_stats")
+JOB_TABLES = (SHIPPED_TABLE, KEYS_TABLE, *SHIPPED_VIEWS, *ARCHIVE)
 CHECKOUT_TABLES = (*JOB_TABLES, "product_stock", "user_balances", "queue.order_timeouts")
 SLOTS, COPIES = 65_536, 3
 MOVES_AT_ONCE = 12
