@@ -47,7 +47,7 @@ async fn a_job_takes_two_log_entries_and_two_syncs_and_its_list_waits_for_none()
         names.map(|name| metric_in(&text, name))
     };
 
-    // The views first become local. Without a cached page, each list would visit the versions of up to 20 orders.
+    // Repeat until the views have become local. A list then uses its cached page instead of scanning 20 orders.
     eventually("a round of jobs needs no worker and no scan", || async {
         let names = [SCANNED, ATTACHED, WORKER_UPDATES];
         let before = counts(names).await;
@@ -65,7 +65,7 @@ async fn a_job_takes_two_log_entries_and_two_syncs_and_its_list_waits_for_none()
     })
     .await;
 
-    // Background work adds to these counts, the more the slower the machine is. So the lowest ones are those of a job.
+    // Background work can only raise these counts, so the lowest count is the cost of the job itself.
     let names = ["trivet_raft_entries_appended_total", "trivet_storage_sync_seconds_count", "trivet_allocations_total"];
     let mut of_reading = f64::INFINITY;
     let mut of_job = [f64::INFINITY; 3];

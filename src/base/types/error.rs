@@ -195,7 +195,7 @@ pub struct Error {
     /// of the request.
     #[doc(hidden)]
     pub subject: Option<Box<Bytes>>,
-    /// Why the retry has failed, if [`Error::of_repeat`] made this error in this process.
+    /// The reason that [`Error::of_repeat`] has replaced with `RESULT_UNDETERMINED`. It is not sent over the network.
     #[doc(hidden)]
     pub retry_reason: Option<Reason>,
 }

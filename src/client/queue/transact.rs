@@ -103,7 +103,7 @@ impl Client {
             let mut result = self.attempt_with_jobs(&transaction, &puts, id, round == 0, deadline).await;
             let reason = match &result {
                 Ok(_) => None,
-                // After a timeout, the call continues like a repeat of it, and so takes effect at most once.
+                // An earlier attempt may have taken effect. It is safe to continue, because the request id stays.
                 Err(error @ Error { retry_reason: Some(reason), .. }) => {
                     attempts.note(error);
                     Some(*reason)

@@ -46,8 +46,9 @@ struct Change {
 enum Path {
     Plain,
     Joint,
-    /// The decision of two phases. The other shard has locked its keys this far ahead of the source, or has declined.
+    /// The coordinator's last step in a transaction with two phases.
     Decision {
+        /// How long after the source's last write the other shard has locked its keys. `None` if it has declined.
         locked_after_ms: Option<u64>,
     },
 }

@@ -49,7 +49,7 @@ pub struct OwnerPlan {
     pub foreign_per_mille: u64,
     /// Whether bad documents stop the workers of single shards for seconds.
     pub has_stalls: bool,
-    /// Whether the payments lie on all nodes, outside the family. Each write then includes one, and so has two phases.
+    /// Whether each write also changes a payment in another Raft group, and so needs two phases.
     pub has_payments_apart: bool,
     /// Maximum pause between two writes of a writer.
     pub think: Duration,
